@@ -33,6 +33,8 @@ export const canRunCutOff = (
 export interface LateAddressOptions {
   /** The host's address, and the first TCP port that the transport tries. */
   readonly address: Address;
+  /** What the transport's port will say once it is open. */
+  readonly isUnicast?: boolean;
   /**
    * If true, the transport opens at once and loses every message until the address appears.
    * Otherwise it opens only then, and the node's discovery timeout starts with it.
@@ -64,7 +66,7 @@ export const withLateAddress = (transport: Transport, options: LateAddressOption
         report(`${cause}; the node ${consequence} until the address appears`);
         hasWaited = true;
         if (!runsCutOff) return reportBlocked(true);
-        cutOff ??= new CutOffPort(address, handlers);
+        cutOff ??= new CutOffPort(options, handlers);
         resolve(cutOff);
       };
       const open = async () => {
@@ -100,12 +102,14 @@ const createMissingAddressError = (host: string): UnavailableError =>
 /** Behaves like a port whose cable is unplugged, until the real port is attached. */
 class CutOffPort implements Port {
   readonly address: Address;
+  readonly isUnicast: boolean;
   isClosed = false;
   readonly #handlers: Handlers;
   #port: Port | undefined;
 
-  constructor(address: Address, handlers: Handlers) {
+  constructor({ address, isUnicast = false }: LateAddressOptions, handlers: Handlers) {
     this.address = address;
+    this.isUnicast = isUnicast;
     this.#handlers = handlers;
   }
 
@@ -116,8 +120,8 @@ class CutOffPort implements Port {
     return true;
   }
 
-  sendAll(bytes: Uint8Array, isDroppable?: boolean): void {
-    this.#port?.sendAll(bytes, isDroppable);
+  sendAll(bytes: Uint8Array, isDroppable?: boolean, neededBy?: readonly Address[]): void {
+    this.#port?.sendAll(bytes, isDroppable, neededBy);
   }
 
   countUnacknowledged(to: Address): number {

@@ -33,9 +33,10 @@ export const withoutEchoes = (transport: Transport): Transport => ({
     });
     return {
       address: port.address,
-      sendAll: (bytes, isDroppable) => {
+      isUnicast: port.isUnicast === true,
+      sendAll: (bytes, isDroppable, neededBy) => {
         if (pendingEchoes.push(bytes) > PENDING_ECHOES_MAX) pendingEchoes.shift();
-        port.sendAll(bytes, isDroppable);
+        port.sendAll(bytes, isDroppable, neededBy);
       },
       sendOne: (to, bytes, isDroppable) => port.sendOne(to, bytes, isDroppable),
       countUnacknowledged: (to) => port.countUnacknowledged?.(to) ?? 0,

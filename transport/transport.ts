@@ -91,14 +91,18 @@ export interface Transport {
 export interface Port {
   /** The address at which this node listens, and which it announces to its peers. */
   readonly address: Address;
+  /** True if `sendAll` sends a copy to each peer, so that a broadcast costs more with more peers. */
+  readonly isUnicast?: boolean;
   /**
    * Multicasts a message to all nodes on the network, possibly including this one.
    *
    * @param bytes - The message, at most `DATAGRAM_BYTES_MAX` (1,400) bytes long.
    * @param isDroppable - If true, the message is among the first to be dropped under congestion.
    * Such drops are not reported.
+   * @param neededBy - If given, a port with `isUnicast` may skip every other peer that has announced
+   * the feature `quiet`. A port may also ignore this.
    */
-  sendAll(bytes: Uint8Array, isDroppable?: boolean): void;
+  sendAll(bytes: Uint8Array, isDroppable?: boolean, neededBy?: readonly Address[]): void;
   /**
    * Sends a message to one node, connecting first if necessary. Delivery failures are reported
    * through `lost`.

@@ -125,6 +125,8 @@ export const wireActor = (options: WireOptions) =>
     return () => wire.close();
   });
 
+type Outgoing = Pick<Send, 'to' | 'message' | 'neededBy'>;
+
 interface EncodedMessage {
   readonly type: Message['type'];
   readonly counter: number;
@@ -230,7 +232,12 @@ class Wire {
         }
         const { host, port: portNumber } = port.address;
         this.#introducer?.introduce();
-        options.deliver({ type: 'wire.opened', host, port: portNumber });
+        options.deliver({
+          type: 'wire.opened',
+          host,
+          port: portNumber,
+          ...(port.isUnicast && { isUnicast: true }),
+        });
         this.#watchRecords();
       })
       .catch((error: Error) => options.onFatalError(error.message));
@@ -295,13 +302,14 @@ class Wire {
       this.#send({ to: received.reply, message });
   }
 
-  #send({ to, message }: Pick<Send, 'to' | 'message'>): void {
+  #send(request: Outgoing): void {
+    const { to, message } = request;
     if (message.type === 'membership.goodbye') this.#announcer.cancel();
     if (message.type === 'membership.announce' && to === ALL) this.#announcer.announce(message);
-    else this.#transmit({ to, message });
+    else this.#transmit(request);
   }
 
-  #transmit({ to, message }: Pick<Send, 'to' | 'message'>): void {
+  #transmit({ to, message, neededBy }: Outgoing): void {
     if (!this.#port || this.#isMuted) return;
     if (this.#node.isObserver && !mayObserverSend(message)) return;
     const address = typeof to === 'string' ? this.#addresses.get(to) : to;
@@ -323,7 +331,7 @@ class Wire {
       return;
     }
     const encoded = { type: message.type, counter, bytes, identity };
-    if (to === ALL) this.#sendAll(encoded, this.#shouldUseDatagram(message, bytes));
+    if (to === ALL) this.#sendAll(encoded, this.#shouldUseDatagram(message, bytes), neededBy);
     else if (typeof to !== 'string') this.#sendOne(`${to.host}:${to.port}`, to, encoded);
     else if (address) this.#sendOne(to, address, encoded);
   }
@@ -339,9 +347,10 @@ class Wire {
   }
 
   /** Sends a message by multicast, or over TCP to every known peer. */
-  #sendAll(encoded: EncodedMessage, isDatagram: boolean): void {
+  #sendAll(encoded: EncodedMessage, isDatagram: boolean, neededBy?: readonly string[]): void {
     if (isDatagram) {
-      this.#port?.sendAll(encoded.bytes, !isHighPriority(encoded.type));
+      const addresses = neededBy?.flatMap((peer) => this.#addresses.get(peer) ?? []);
+      this.#port?.sendAll(encoded.bytes, !isHighPriority(encoded.type), addresses);
       this.#reportSent(ALL, encoded);
       return;
     }

@@ -41,7 +41,7 @@ export const announcement = {
     ),
     features: optional(
       featuresSchema,
-      'Features that the node supports. A member must list all required ones.',
+      'Features that the node supports. A member must list all required ones. An observer lists at most `quiet`.',
     ),
     contract: required(digest, 'Digest of the cluster configuration (`timing` and `discovery`).'),
     former: optional(

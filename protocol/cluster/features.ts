@@ -17,16 +17,21 @@ import { CABINET_FEATURES, type CabinetNeed } from './command-definition.ts';
 import { listMemberFeatures, traitsOf } from './command-traits.ts';
 import { decodeCommand } from './decoded-command.ts';
 import type { Command, CommandRecord, Entry, Member, State } from './log-commands.ts';
+import { QUIET_FEATURE } from './quiet-feature.ts';
 import { isOutdatedNode, listMissingFeatures, REQUIRED_FEATURES } from './required-features.ts';
 import { isVacant } from './roster.ts';
 
-export type NodeFeature = (typeof REQUIRED_FEATURES)[number] | CabinetNeed['feature'];
+export type NodeFeature =
+  | (typeof REQUIRED_FEATURES)[number]
+  | CabinetNeed['feature']
+  | typeof QUIET_FEATURE;
 
 /** The features of this release. */
 export const NODE_FEATURES: readonly string[] = [
   ...REQUIRED_FEATURES,
   ...Object.keys(CABINET_FEATURES),
   ...new Set(listMemberFeatures().map(({ name }) => name)),
+  QUIET_FEATURE,
 ];
 
 /** Maximum number of nodes or features that one message names. */

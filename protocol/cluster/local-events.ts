@@ -57,7 +57,11 @@ export const facts = {
    * The transport is listening at this address. The port number may be higher than the configured
    * port if that port was in use.
    */
-  'wire.opened': Type.Object(addressFields),
+  'wire.opened': Type.Object({
+    ...addressFields,
+    /** True if the transport copies each broadcast to every peer, as with seed peers. */
+    isUnicast: Type.Optional(Type.Boolean()),
+  }),
   /**
    * The connection to a peer was `reset` or `refused`, the peer was `unreachable`, or the send
    * queue was full (`overflow`).
@@ -357,6 +361,8 @@ export const facts = {
     peerIncarnation: count,
     store: nameSchema,
     ...addressFields,
+    /** True if the peer is known to be quiet. The event is repeated if that is learned later. */
+    isQuiet: Type.Optional(Type.Boolean()),
   }),
   /** A peer was removed from this node's membership list. */
   'membership.left': Type.Object({

@@ -14,6 +14,11 @@ export type Send<M extends Message = Message> = {
   type: 'wire.send';
   to: string | { host: string; port: number };
   message: M;
+  /**
+   * For a routine broadcast: the ids of the only quiet processes that need it (`quiet-feature.ts`).
+   * Processes that are not quiet always receive it, and on multicast everybody does.
+   */
+  neededBy?: readonly string[];
   /** Why the message refuses a vote or pre-vote. It is journaled, but not sent. */
   refusal?: VoteRefusalCode;
 };

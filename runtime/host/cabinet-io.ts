@@ -62,6 +62,7 @@ export class CabinetIo {
     this.awaitsAddress = false;
     const transport = withLateAddress(sockets, {
       address: { host: this.#host.address, port: tcpPort ?? district.discovery.tcpPort },
+      isUnicast: (this.#options.peers ?? []).length > 0,
       runsCutOff: canRunCutOff(this.district, id, store),
       onAddressTaken: restart.onConfigurationChanged,
       onBlocked: (isBlocked) => {

@@ -70,7 +70,7 @@ const usual = {
   'membership.doubted': { type: 'membership.doubted', peer: 'a' },
   'membership.joined': {
     type: 'membership.joined', peer: 'a', peerIncarnation: 1, store: 'sa', host: '127.0.0.1',
-    port: 6000,
+    port: 6000, isQuiet: true,
   },
   'membership.left': { type: 'membership.left', peer: 'a', how: 'goodbye', reason: 'a reason' },
   'node.stopping': { type: 'node.stopping' },
@@ -103,65 +103,89 @@ const events = {
   'election.elected, leader a, term 2': { ...usual['election.elected'], leader: 'a', term: 2 },
   'election.elected, term 2': { ...usual['election.elected'], term: 2 },
   'genesis.formed, no voters': { type: 'genesis.formed', group: 'g' },
-  'membership.joined, peer n0, store sn0': {
-    ...usual['membership.joined'], peer: 'n0', store: 'sn0',
+  'membership.joined, no isQuiet': {
+    type: 'membership.joined', peer: 'a', peerIncarnation: 1, store: 'sa', host: '127.0.0.1',
+    port: 6000,
   },
-  'membership.joined, peer n1, store sn1': {
-    ...usual['membership.joined'], peer: 'n1', store: 'sn1',
+  'membership.joined, no isQuiet, peer n0, store sn0': {
+    type: 'membership.joined', peer: 'n0', peerIncarnation: 1, store: 'sn0', host: '127.0.0.1',
+    port: 6000,
   },
-  'membership.joined, peer n10, store sn10': {
-    ...usual['membership.joined'], peer: 'n10', store: 'sn10',
+  'membership.joined, no isQuiet, peer n1, store sn1': {
+    type: 'membership.joined', peer: 'n1', peerIncarnation: 1, store: 'sn1', host: '127.0.0.1',
+    port: 6000,
   },
-  'membership.joined, peer n11, store sn11': {
-    ...usual['membership.joined'], peer: 'n11', store: 'sn11',
+  'membership.joined, no isQuiet, peer n10, store sn10': {
+    type: 'membership.joined', peer: 'n10', peerIncarnation: 1, store: 'sn10', host: '127.0.0.1',
+    port: 6000,
   },
-  'membership.joined, peer n12, store sn12': {
-    ...usual['membership.joined'], peer: 'n12', store: 'sn12',
+  'membership.joined, no isQuiet, peer n11, store sn11': {
+    type: 'membership.joined', peer: 'n11', peerIncarnation: 1, store: 'sn11', host: '127.0.0.1',
+    port: 6000,
   },
-  'membership.joined, peer n13, store sn13': {
-    ...usual['membership.joined'], peer: 'n13', store: 'sn13',
+  'membership.joined, no isQuiet, peer n12, store sn12': {
+    type: 'membership.joined', peer: 'n12', peerIncarnation: 1, store: 'sn12', host: '127.0.0.1',
+    port: 6000,
   },
-  'membership.joined, peer n14, store sn14': {
-    ...usual['membership.joined'], peer: 'n14', store: 'sn14',
+  'membership.joined, no isQuiet, peer n13, store sn13': {
+    type: 'membership.joined', peer: 'n13', peerIncarnation: 1, store: 'sn13', host: '127.0.0.1',
+    port: 6000,
   },
-  'membership.joined, peer n15, store sn15': {
-    ...usual['membership.joined'], peer: 'n15', store: 'sn15',
+  'membership.joined, no isQuiet, peer n14, store sn14': {
+    type: 'membership.joined', peer: 'n14', peerIncarnation: 1, store: 'sn14', host: '127.0.0.1',
+    port: 6000,
   },
-  'membership.joined, peer n16, store sn16': {
-    ...usual['membership.joined'], peer: 'n16', store: 'sn16',
+  'membership.joined, no isQuiet, peer n15, store sn15': {
+    type: 'membership.joined', peer: 'n15', peerIncarnation: 1, store: 'sn15', host: '127.0.0.1',
+    port: 6000,
   },
-  'membership.joined, peer n17, store sn17': {
-    ...usual['membership.joined'], peer: 'n17', store: 'sn17',
+  'membership.joined, no isQuiet, peer n16, store sn16': {
+    type: 'membership.joined', peer: 'n16', peerIncarnation: 1, store: 'sn16', host: '127.0.0.1',
+    port: 6000,
   },
-  'membership.joined, peer n18, store sn18': {
-    ...usual['membership.joined'], peer: 'n18', store: 'sn18',
+  'membership.joined, no isQuiet, peer n17, store sn17': {
+    type: 'membership.joined', peer: 'n17', peerIncarnation: 1, store: 'sn17', host: '127.0.0.1',
+    port: 6000,
   },
-  'membership.joined, peer n19, store sn19': {
-    ...usual['membership.joined'], peer: 'n19', store: 'sn19',
+  'membership.joined, no isQuiet, peer n18, store sn18': {
+    type: 'membership.joined', peer: 'n18', peerIncarnation: 1, store: 'sn18', host: '127.0.0.1',
+    port: 6000,
   },
-  'membership.joined, peer n2, store sn2': {
-    ...usual['membership.joined'], peer: 'n2', store: 'sn2',
+  'membership.joined, no isQuiet, peer n19, store sn19': {
+    type: 'membership.joined', peer: 'n19', peerIncarnation: 1, store: 'sn19', host: '127.0.0.1',
+    port: 6000,
   },
-  'membership.joined, peer n3, store sn3': {
-    ...usual['membership.joined'], peer: 'n3', store: 'sn3',
+  'membership.joined, no isQuiet, peer n2, store sn2': {
+    type: 'membership.joined', peer: 'n2', peerIncarnation: 1, store: 'sn2', host: '127.0.0.1',
+    port: 6000,
   },
-  'membership.joined, peer n4, store sn4': {
-    ...usual['membership.joined'], peer: 'n4', store: 'sn4',
+  'membership.joined, no isQuiet, peer n3, store sn3': {
+    type: 'membership.joined', peer: 'n3', peerIncarnation: 1, store: 'sn3', host: '127.0.0.1',
+    port: 6000,
   },
-  'membership.joined, peer n5, store sn5': {
-    ...usual['membership.joined'], peer: 'n5', store: 'sn5',
+  'membership.joined, no isQuiet, peer n4, store sn4': {
+    type: 'membership.joined', peer: 'n4', peerIncarnation: 1, store: 'sn4', host: '127.0.0.1',
+    port: 6000,
   },
-  'membership.joined, peer n6, store sn6': {
-    ...usual['membership.joined'], peer: 'n6', store: 'sn6',
+  'membership.joined, no isQuiet, peer n5, store sn5': {
+    type: 'membership.joined', peer: 'n5', peerIncarnation: 1, store: 'sn5', host: '127.0.0.1',
+    port: 6000,
   },
-  'membership.joined, peer n7, store sn7': {
-    ...usual['membership.joined'], peer: 'n7', store: 'sn7',
+  'membership.joined, no isQuiet, peer n6, store sn6': {
+    type: 'membership.joined', peer: 'n6', peerIncarnation: 1, store: 'sn6', host: '127.0.0.1',
+    port: 6000,
   },
-  'membership.joined, peer n8, store sn8': {
-    ...usual['membership.joined'], peer: 'n8', store: 'sn8',
+  'membership.joined, no isQuiet, peer n7, store sn7': {
+    type: 'membership.joined', peer: 'n7', peerIncarnation: 1, store: 'sn7', host: '127.0.0.1',
+    port: 6000,
   },
-  'membership.joined, peer n9, store sn9': {
-    ...usual['membership.joined'], peer: 'n9', store: 'sn9',
+  'membership.joined, no isQuiet, peer n8, store sn8': {
+    type: 'membership.joined', peer: 'n8', peerIncarnation: 1, store: 'sn8', host: '127.0.0.1',
+    port: 6000,
+  },
+  'membership.joined, no isQuiet, peer n9, store sn9': {
+    type: 'membership.joined', peer: 'n9', peerIncarnation: 1, store: 'sn9', host: '127.0.0.1',
+    port: 6000,
   },
   'membership.joined, peerIncarnation 2': { ...usual['membership.joined'], peerIncarnation: 2 },
   'wire.lost, why refused': { ...usual['wire.lost'], why: 'refused' },
@@ -328,6 +352,14 @@ given('a node; membership.joined; membership.left', `
   wait → stays
 `);
 
+given('a node; membership.joined; detector.beat', `
+  in quiet
+  membership.joined → stays
+    says wire.send {to: a, message: detector.probe}
+    says clock.wake {id: detector:look, atMs: 1038.0789315287257}
+    peers.a.intervalsMs = []
+`);
+
 given('a node; storage.stalled; genesis.formed', `
   in beating
   election.elected → stays
@@ -364,7 +396,7 @@ given('a node; election.elected; genesis.formed', `
   election.lost → stays; leader = null
 `);
 
-given('a node; genesis.formed, no voters; membership.joined; detector.beat, leader a; wait × 5', `
+given('a node; genesis.formed, no voters; membership.joined, no isQuiet; detector.beat, leader a; wait × 5', `
   in beating
   wait → stays
     says wire.send {to: a, message: detector.probe}
@@ -372,12 +404,8 @@ given('a node; genesis.formed, no voters; membership.joined; detector.beat, lead
     peers.a.probe = direct
 `);
 
-given('a node; genesis.formed, no voters; membership.joined; detector.beat, leader a; wait × 6', `
+given('a node; genesis.formed, no voters; membership.joined, no isQuiet; detector.beat, leader a; wait × 6', `
   in beating
-  membership.joined → stays
-    says wire.send {to: a, message: detector.probe}
-    says clock.wake {id: detector:look, atMs: 2538.0789315287257}
-    peers.a.lastAt = 1500; peers.a.intervalsMs = []; peers.a.status = trusted; peers.a.probe = none
   detector.beat → stays
     says detector.cleared {peer: a}
     says clock.wake {id: detector:look, atMs: 2538.0789315287257}
@@ -424,9 +452,9 @@ given('a node; genesis.formed, no voters; membership.joined; detector.beat, lead
     refusedBy = [[a, 1]]
 `);
 
-given('a node; genesis.formed, no voters; membership.joined, peer n0, store sn0; membership.joined, peer n1, store sn1; membership.joined, peer n2, store sn2; membership.joined, peer n3, store sn3; membership.joined, peer n4, store sn4; membership.joined, peer n5, store sn5; membership.joined, peer n6, store sn6; membership.joined, peer n7, store sn7; membership.joined, peer n8, store sn8; membership.joined, peer n9, store sn9; membership.joined, peer n10, store sn10; membership.joined, peer n11, store sn11; membership.joined, peer n12, store sn12; membership.joined, peer n13, store sn13; membership.joined, peer n14, store sn14', `
+given('a node; genesis.formed, no voters; membership.joined, no isQuiet, peer n0, store sn0; membership.joined, no isQuiet, peer n1, store sn1; membership.joined, no isQuiet, peer n2, store sn2; membership.joined, no isQuiet, peer n3, store sn3; membership.joined, no isQuiet, peer n4, store sn4; membership.joined, no isQuiet, peer n5, store sn5; membership.joined, no isQuiet, peer n6, store sn6; membership.joined, no isQuiet, peer n7, store sn7; membership.joined, no isQuiet, peer n8, store sn8; membership.joined, no isQuiet, peer n9, store sn9; membership.joined, no isQuiet, peer n10, store sn10; membership.joined, no isQuiet, peer n11, store sn11; membership.joined, no isQuiet, peer n12, store sn12; membership.joined, no isQuiet, peer n13, store sn13; membership.joined, no isQuiet, peer n14, store sn14', `
   in beating
-  membership.joined, peer n15, store sn15 → stays
+  membership.joined, no isQuiet, peer n15, store sn15 → stays
     says clock.wake {id: detector:look, atMs: 1500}
     peers.n12 = null; peers.n14 = null; peers.n9 = null; peers.n0.expectedIntervalMs = 1280;
       peers.n2.expectedIntervalMs = 1280; peers.n4.expectedIntervalMs = 1280;
@@ -435,12 +463,13 @@ given('a node; genesis.formed, no voters; membership.joined, peer n0, store sn0;
       1185 characters, digest e8043a609f0863d6
 `);
 
-given('a node; genesis.formed, no voters; membership.joined, peer n0, store sn0; membership.joined, peer n1, store sn1; membership.joined, peer n2, store sn2; membership.joined, peer n3, store sn3; membership.joined, peer n4, store sn4; membership.joined, peer n5, store sn5; membership.joined, peer n6, store sn6; membership.joined, peer n7, store sn7; membership.joined, peer n8, store sn8; membership.joined, peer n9, store sn9; membership.joined, peer n10, store sn10; membership.joined, peer n11, store sn11; membership.joined, peer n12, store sn12; membership.joined, peer n13, store sn13; membership.joined, peer n14, store sn14; membership.joined, peer n15, store sn15', `
+given('a node; genesis.formed, no voters; membership.joined, no isQuiet, peer n0, store sn0; membership.joined, no isQuiet, peer n1, store sn1; membership.joined, no isQuiet, peer n2, store sn2; membership.joined, no isQuiet, peer n3, store sn3; membership.joined, no isQuiet, peer n4, store sn4; membership.joined, no isQuiet, peer n5, store sn5; membership.joined, no isQuiet, peer n6, store sn6; membership.joined, no isQuiet, peer n7, store sn7; membership.joined, no isQuiet, peer n8, store sn8; membership.joined, no isQuiet, peer n9, store sn9; membership.joined, no isQuiet, peer n10, store sn10; membership.joined, no isQuiet, peer n11, store sn11; membership.joined, no isQuiet, peer n12, store sn12; membership.joined, no isQuiet, peer n13, store sn13; membership.joined, no isQuiet, peer n14, store sn14; membership.joined, no isQuiet, peer n15, store sn15', `
   in beating
-  membership.joined, peer n16, store sn16 → stays; ring = 1256 characters, digest 4277cc820270a0cb
+  membership.joined, no isQuiet, peer n16, store sn16 → stays
+    ring = 1256 characters, digest 4277cc820270a0cb
 `);
 
-given('a node; genesis.formed, no voters; membership.joined, peer n0, store sn0; membership.joined, peer n1, store sn1; membership.joined, peer n2, store sn2; membership.joined, peer n3, store sn3; membership.joined, peer n4, store sn4; membership.joined, peer n5, store sn5; membership.joined, peer n6, store sn6; membership.joined, peer n7, store sn7; membership.joined, peer n8, store sn8; membership.joined, peer n9, store sn9; membership.joined, peer n10, store sn10; membership.joined, peer n11, store sn11; membership.joined, peer n12, store sn12; membership.joined, peer n13, store sn13; membership.joined, peer n14, store sn14; membership.joined, peer n15, store sn15; membership.joined, peer n16, store sn16; membership.joined, peer n17, store sn17; membership.joined, peer n18, store sn18; membership.joined, peer n19, store sn19; membership.joined', `
+given('a node; genesis.formed, no voters; membership.joined, no isQuiet, peer n0, store sn0; membership.joined, no isQuiet, peer n1, store sn1; membership.joined, no isQuiet, peer n2, store sn2; membership.joined, no isQuiet, peer n3, store sn3; membership.joined, no isQuiet, peer n4, store sn4; membership.joined, no isQuiet, peer n5, store sn5; membership.joined, no isQuiet, peer n6, store sn6; membership.joined, no isQuiet, peer n7, store sn7; membership.joined, no isQuiet, peer n8, store sn8; membership.joined, no isQuiet, peer n9, store sn9; membership.joined, no isQuiet, peer n10, store sn10; membership.joined, no isQuiet, peer n11, store sn11; membership.joined, no isQuiet, peer n12, store sn12; membership.joined, no isQuiet, peer n13, store sn13; membership.joined, no isQuiet, peer n14, store sn14; membership.joined, no isQuiet, peer n15, store sn15; membership.joined, no isQuiet, peer n16, store sn16; membership.joined, no isQuiet, peer n17, store sn17; membership.joined, no isQuiet, peer n18, store sn18; membership.joined, no isQuiet, peer n19, store sn19; membership.joined, no isQuiet', `
   in beating
   election.elected → stays
     says wire.send {to: *, message: detector.beat {term: 1, leader: b, store: sb, index: 0, commit:
@@ -449,7 +478,7 @@ given('a node; genesis.formed, no voters; membership.joined, peer n0, store sn0;
     beat of beating in 320 ms
 `);
 
-given('a node; genesis.formed, no voters; membership.joined, peer n0, store sn0; membership.joined, peer n1, store sn1; membership.joined, peer n2, store sn2; membership.joined, peer n3, store sn3; membership.joined, peer n4, store sn4; membership.joined, peer n5, store sn5; membership.joined, peer n6, store sn6; membership.joined, peer n7, store sn7; membership.joined, peer n8, store sn8; membership.joined, peer n9, store sn9; membership.joined, peer n10, store sn10; membership.joined, peer n11, store sn11; membership.joined, peer n12, store sn12; membership.joined, peer n13, store sn13; membership.joined, peer n14, store sn14; membership.joined, peer n15, store sn15; membership.joined, peer n16, store sn16; membership.joined, peer n17, store sn17; membership.joined, peer n18, store sn18; membership.joined, peer n19, store sn19; membership.joined; election.elected', `
+given('a node; genesis.formed, no voters; membership.joined, no isQuiet, peer n0, store sn0; membership.joined, no isQuiet, peer n1, store sn1; membership.joined, no isQuiet, peer n2, store sn2; membership.joined, no isQuiet, peer n3, store sn3; membership.joined, no isQuiet, peer n4, store sn4; membership.joined, no isQuiet, peer n5, store sn5; membership.joined, no isQuiet, peer n6, store sn6; membership.joined, no isQuiet, peer n7, store sn7; membership.joined, no isQuiet, peer n8, store sn8; membership.joined, no isQuiet, peer n9, store sn9; membership.joined, no isQuiet, peer n10, store sn10; membership.joined, no isQuiet, peer n11, store sn11; membership.joined, no isQuiet, peer n12, store sn12; membership.joined, no isQuiet, peer n13, store sn13; membership.joined, no isQuiet, peer n14, store sn14; membership.joined, no isQuiet, peer n15, store sn15; membership.joined, no isQuiet, peer n16, store sn16; membership.joined, no isQuiet, peer n17, store sn17; membership.joined, no isQuiet, peer n18, store sn18; membership.joined, no isQuiet, peer n19, store sn19; membership.joined, no isQuiet; election.elected', `
   in beating
   membership.left → stays; ring = 1469 characters, digest 514700f6a89f7b1b
   membership.doubted → stays
@@ -473,7 +502,7 @@ given('a node; genesis.formed, no voters; membership.joined, peer n0, store sn0;
     leader = null
 `);
 
-given('a node; genesis.formed, no voters; membership.joined, peer n0, store sn0; membership.joined, peer n1, store sn1; membership.joined, peer n2, store sn2; membership.joined, peer n3, store sn3; membership.joined, peer n4, store sn4; membership.joined, peer n5, store sn5; membership.joined, peer n6, store sn6; membership.joined, peer n7, store sn7; membership.joined, peer n8, store sn8; membership.joined, peer n9, store sn9; membership.joined, peer n10, store sn10; membership.joined, peer n11, store sn11; membership.joined, peer n12, store sn12; membership.joined, peer n13, store sn13; membership.joined, peer n14, store sn14; membership.joined, peer n15, store sn15; membership.joined, peer n16, store sn16; membership.joined, peer n17, store sn17; membership.joined, peer n18, store sn18; membership.joined, peer n19, store sn19; membership.joined; replica.configured', `
+given('a node; genesis.formed, no voters; membership.joined, no isQuiet, peer n0, store sn0; membership.joined, no isQuiet, peer n1, store sn1; membership.joined, no isQuiet, peer n2, store sn2; membership.joined, no isQuiet, peer n3, store sn3; membership.joined, no isQuiet, peer n4, store sn4; membership.joined, no isQuiet, peer n5, store sn5; membership.joined, no isQuiet, peer n6, store sn6; membership.joined, no isQuiet, peer n7, store sn7; membership.joined, no isQuiet, peer n8, store sn8; membership.joined, no isQuiet, peer n9, store sn9; membership.joined, no isQuiet, peer n10, store sn10; membership.joined, no isQuiet, peer n11, store sn11; membership.joined, no isQuiet, peer n12, store sn12; membership.joined, no isQuiet, peer n13, store sn13; membership.joined, no isQuiet, peer n14, store sn14; membership.joined, no isQuiet, peer n15, store sn15; membership.joined, no isQuiet, peer n16, store sn16; membership.joined, no isQuiet, peer n17, store sn17; membership.joined, no isQuiet, peer n18, store sn18; membership.joined, no isQuiet, peer n19, store sn19; membership.joined, no isQuiet; replica.configured', `
   in beating
   election.elected, leader a → stays
     says wire.send {to: a, message: detector.probe}
@@ -482,7 +511,7 @@ given('a node; genesis.formed, no voters; membership.joined, peer n0, store sn0;
       status: trusted, probe: none}; term = 1; leader = a
 `);
 
-given('a node; genesis.formed, no voters; membership.joined, peer n0, store sn0; membership.joined, peer n1, store sn1; membership.joined, peer n2, store sn2; membership.joined, peer n3, store sn3; membership.joined, peer n4, store sn4; membership.joined, peer n5, store sn5; membership.joined, peer n6, store sn6; membership.joined, peer n7, store sn7; membership.joined, peer n8, store sn8; membership.joined, peer n9, store sn9; membership.joined, peer n10, store sn10; membership.joined, peer n11, store sn11; membership.joined, peer n12, store sn12; membership.joined, peer n13, store sn13; membership.joined, peer n14, store sn14; membership.joined, peer n15, store sn15; membership.joined, peer n16, store sn16; membership.joined, peer n17, store sn17; membership.joined, peer n18, store sn18; membership.joined, peer n19, store sn19; membership.joined; replica.configured; election.elected, leader a', `
+given('a node; genesis.formed, no voters; membership.joined, no isQuiet, peer n0, store sn0; membership.joined, no isQuiet, peer n1, store sn1; membership.joined, no isQuiet, peer n2, store sn2; membership.joined, no isQuiet, peer n3, store sn3; membership.joined, no isQuiet, peer n4, store sn4; membership.joined, no isQuiet, peer n5, store sn5; membership.joined, no isQuiet, peer n6, store sn6; membership.joined, no isQuiet, peer n7, store sn7; membership.joined, no isQuiet, peer n8, store sn8; membership.joined, no isQuiet, peer n9, store sn9; membership.joined, no isQuiet, peer n10, store sn10; membership.joined, no isQuiet, peer n11, store sn11; membership.joined, no isQuiet, peer n12, store sn12; membership.joined, no isQuiet, peer n13, store sn13; membership.joined, no isQuiet, peer n14, store sn14; membership.joined, no isQuiet, peer n15, store sn15; membership.joined, no isQuiet, peer n16, store sn16; membership.joined, no isQuiet, peer n17, store sn17; membership.joined, no isQuiet, peer n18, store sn18; membership.joined, no isQuiet, peer n19, store sn19; membership.joined, no isQuiet; replica.configured; election.elected, leader a', `
   in beating
   election.elected → stays
     says wire.send {to: *, message: detector.beat {term: 1, leader: b, store: sb, index: 0, commit:

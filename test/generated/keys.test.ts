@@ -31,7 +31,7 @@ const usual = {
       root: 'AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA',
     },
   },
-  'wire.opened': { type: 'wire.opened', host: '127.0.0.1', port: 6000 },
+  'wire.opened': { type: 'wire.opened', host: '127.0.0.1', port: 6000, isUnicast: true },
 };
 const events = {
   ...usual,
@@ -50,6 +50,7 @@ const events = {
     ...usual['wire.keysChanged'],
     status: { digest: 'bbbbbbbbbbbbbbbbbbbbbb', stored: 'bbbbbbbbbbbbbbbbbbbbbb' },
   },
+  'wire.opened, isUnicast false': { ...usual['wire.opened'], isUnicast: false },
 };
 
 const given = (moves: string, table: string) =>
@@ -62,6 +63,7 @@ given('a node', `
   starts in reporting.silent & fetching.idle
     address = null; status = null; driver = null; sources = []
   wire.opened → stays; address = {host: 127.0.0.1, port: 6000}
+  wire.opened, isUnicast false → stays; address = {host: 127.0.0.1, port: 6000}
   keys.ask → stays
   keys.ask, district other → stays
   keys.ask, from c → stays

@@ -86,7 +86,7 @@ const usual = {
     members: [],
   },
   'node.stopping': { type: 'node.stopping' },
-  'wire.opened': { type: 'wire.opened', host: '127.0.0.1', port: 6000 },
+  'wire.opened': { type: 'wire.opened', host: '127.0.0.1', port: 6000, isUnicast: true },
 };
 const events = {
   ...usual,
@@ -386,6 +386,8 @@ const events = {
     members: [{ node: 'b', incarnation: 2, store: 'sb', host: 'h', port: 1 }],
   },
   'membership.view, part 1': { ...usual['membership.view'], part: 1 },
+  'wire.opened, isUnicast false': { ...usual['wire.opened'], isUnicast: false },
+  'wire.opened, no isUnicast': { type: 'wire.opened', host: '127.0.0.1', port: 6000 },
 };
 
 const given = (moves: string, table: string) =>
@@ -625,7 +627,7 @@ given('a node; wire.opened; membership.announce, from b, incarnation 3', `
       joining.challenging
 `);
 
-given('a node; wire.opened; wait', `
+given('a node; wire.opened, no isUnicast; wait', `
   in joining.listening
   wait → member.settled
     says membership.settled
@@ -776,6 +778,7 @@ given('a node; wire.opened; membership.announce, from b, incarnation 3; wait', `
   genesis.formed → member.asking
     group = g
     answer of member.asking in 50 ms; no announce of member.settled
+  wire.opened, isUnicast false → stays
   membership.challenge → stays
   membership.challenge, from c → stays
   membership.challenge, from b, incarnation 3 → stays
@@ -840,7 +843,7 @@ given('a node; wire.opened; membership.announce, from b, incarnation 3; wait', `
     announce of member.settled in 5000 ms
 `);
 
-given('a node; wire.opened; lamps.outlived; wait', `
+given('a node; wire.opened, no isUnicast; lamps.outlived; wait', `
   in joining.listening
   wait → outbidding; says membership.outlived {by: 3, outbids: 1}; no listen of joining.listening
 `);
@@ -1135,6 +1138,7 @@ given('a node; wire.opened; membership.announce, from b, incarnation 3; wait; en
     no repeat of refused.saying
   election.lost, term 1 → stays
   clock.jumped, byMs 1 → stays
+  wire.opened, isUnicast false → stays
   node.stopping → left; no repeat of refused.saying
   membership.view, part 1 → stays
   membership.view, members b → stays
@@ -1252,7 +1256,7 @@ given('a node; wire.opened; membership.announce, from b, incarnation 3; wait; me
     announcementsReceived = 0
 `);
 
-given('a node; wire.opened; wait × 2; genesis.formed; wait', `
+given('a node; wire.opened, no isUnicast; wait × 2; genesis.formed; wait', `
   in member.settled
   membership.announce, asks false, no awaitsLog, no features, no isReti → stays
     says membership.sighted {peer: a, store: sa, group: g, phase: member, host: 127.0.0.1, port:
@@ -1321,7 +1325,7 @@ given('an observer; wire.opened; membership.announce, from b, incarnation 3; wai
       2
 `);
 
-given('a node; wire.opened; wait × 2; genesis.formed; wait; membership.announce, asks false, no awaitsLog, no features, no isReti', `
+given('a node; wire.opened, no isUnicast; wait × 2; genesis.formed; wait; membership.announce, asks false, no awaitsLog, no features, no isReti', `
   in member.settled
   membership.announce, from c, store sc → member.answering
     says membership.sighted {peer: c, store: sc, group: "", phase: member, isRetired: true, host:
@@ -1365,7 +1369,7 @@ given('a node; wire.opened; wait × 2; genesis.formed; wait; membership.announce
   election.elected, leader a → stays; term = 1; leader = a; leaderSinceAt = 550
 `);
 
-given('a node; wire.opened; wait × 2; genesis.formed; wait; membership.announce, asks false, no awaitsLog, no features, from n0,', `
+given('a node; wire.opened, no isUnicast; wait × 2; genesis.formed; wait; membership.announce, asks false, no awaitsLog, no features, from n0,', `
   in member.settled
   membership.announce, asks false, no awaitsLog, no features, from n1, → stays
     says membership.sighted {peer: n1, store: sn1, group: g, phase: member, host: 127.0.0.1, port:
@@ -1375,7 +1379,7 @@ given('a node; wire.opened; wait × 2; genesis.formed; wait; membership.announce
       store: sn1, host: 127.0.0.1, port: 6000}]]; announcementsReceived = 2; checksum = 1592060952
 `);
 
-given('a node; wire.opened; wait × 2; genesis.formed; wait; stall 60000', `
+given('a node; wire.opened, no isUnicast; wait × 2; genesis.formed; wait; stall 60000', `
   in member.settled
   wait → stays
     says wire.send {to: *, message: membership.announce {district: d, host: 127.0.0.1, port: 6000,
@@ -1383,7 +1387,7 @@ given('a node; wire.opened; wait × 2; genesis.formed; wait; stall 60000', `
     announce of member.settled in 5000 ms
 `);
 
-given('a node; wire.opened; wait × 2; genesis.formed; wait; lamps.outlived', `
+given('a node; wire.opened, no isUnicast; wait × 2; genesis.formed; wait; lamps.outlived', `
   in member.doubting
   membership.announce → stays
     says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
@@ -1407,7 +1411,7 @@ given('an observer; election.elected; wire.opened; membership.announce, from b, 
     repeat of leaving in 50 ms; no handover of handingOver
 `);
 
-given('a node; wire.opened; wait × 2; genesis.formed; wait; membership.announce, asks false, no awaitsLog, no features, no isReti; election.elected, leader a', `
+given('a node; wire.opened, no isUnicast; wait × 2; genesis.formed; wait; membership.announce, asks false, no awaitsLog, no features, no isReti; election.elected, leader a', `
   in member.settled
   membership.view, part 1 → stays; says membership.doubted {peer: a}
   detector.beat, term 1, view 1 → stays; mismatchSinceAt = 550
@@ -1415,7 +1419,7 @@ given('a node; wire.opened; wait × 2; genesis.formed; wait; membership.announce
     answer of member.answering in 50 ms; no announce of member.settled
 `);
 
-given('a node; wire.opened; wait × 2; genesis.formed; wait; stall 60000; wait', `
+given('a node; wire.opened, no isUnicast; wait × 2; genesis.formed; wait; stall 60000; wait', `
   in member.settled
   membership.announce → member.answering
     says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
@@ -1440,13 +1444,13 @@ given('a node; wire.opened; wait × 2; genesis.formed; wait; stall 60000; wait',
   wait → stays; no stable of member
 `);
 
-given('a node; wire.opened; wait × 2; genesis.formed; wait; membership.announce, asks false, no awaitsLog, no features, no isReti; election.elected, leader a; detector.obituary', `
+given('a node; wire.opened, no isUnicast; wait × 2; genesis.formed; wait; membership.announce, asks false, no awaitsLog, no features, no isReti; election.elected, leader a; detector.obituary', `
   in member.answering
   membership.view, part 1 → stays; says membership.doubted {peer: a}
   detector.beat, term 1, view 1 → stays; mismatchSinceAt = 550
 `);
 
-given('a node; wire.opened; membership.announce, asks false, no awaitsLog, no features, from n0,; membership.announce, asks false, no awaitsLog, no features, from n1,; membership.announce, asks false, no awaitsLog, no features, from n2,; membership.announce, asks false, no awaitsLog, no features, from n3,; membership.announce, asks false, no awaitsLog, no features, from n4,; membership.announce, asks false, no awaitsLog, no features, from n5,; membership.announce, asks false, no awaitsLog, no features, from n6,; membership.announce, asks false, no awaitsLog, no features, from n7,; membership.announce, asks false, no awaitsLog, no features, from n8,; membership.announce, asks false, no awaitsLog, no features, from n9,; membership.announce, asks false, no awaitsLog, no features, from n10,; membership.announce, asks false, no awaitsLog, no features, from n11,; membership.announce, asks false, no awaitsLog, no features, from n12,; membership.announce, asks false, no awaitsLog, no features, from n13,; membership.announce, asks false, no awaitsLog, no features, from n14,; membership.announce, asks false, no awaitsLog, no features, from n15,; membership.announce, asks false, no awaitsLog, no features, from n16,; membership.announce, asks false, no awaitsLog, no features, from n17,; membership.announce, asks false, no awaitsLog, no features, from n18,; membership.announce, asks false, no awaitsLog, no features, from n19,; membership.announce, asks false, no awaitsLog, no features, from n20,; membership.announce, asks false, no awaitsLog, no features, from n21,; membership.announce, asks false, no awaitsLog, no features, from n22,; membership.announce, asks false, no awaitsLog, no features, from n23,; membership.announce, asks false, no awaitsLog, no features, from n24,; membership.announce, asks false, no awaitsLog, no features, from n25,; membership.announce, asks false, no awaitsLog, no features, from n26,; membership.announce, asks false, no awaitsLog, no features, from n27,; membership.announce, asks false, no awaitsLog, no features, from n28,; membership.announce, asks false, no awaitsLog, no features, from n29,; membership.announce, asks false, no awaitsLog, no features, from n30,; membership.announce, asks false, no awaitsLog, no features, from n31,; membership.announce, asks false, no awaitsLog, no features, from n32,', `
+given('a node; wire.opened, no isUnicast; membership.announce, asks false, no awaitsLog, no features, from n0,; membership.announce, asks false, no awaitsLog, no features, from n1,; membership.announce, asks false, no awaitsLog, no features, from n2,; membership.announce, asks false, no awaitsLog, no features, from n3,; membership.announce, asks false, no awaitsLog, no features, from n4,; membership.announce, asks false, no awaitsLog, no features, from n5,; membership.announce, asks false, no awaitsLog, no features, from n6,; membership.announce, asks false, no awaitsLog, no features, from n7,; membership.announce, asks false, no awaitsLog, no features, from n8,; membership.announce, asks false, no awaitsLog, no features, from n9,; membership.announce, asks false, no awaitsLog, no features, from n10,; membership.announce, asks false, no awaitsLog, no features, from n11,; membership.announce, asks false, no awaitsLog, no features, from n12,; membership.announce, asks false, no awaitsLog, no features, from n13,; membership.announce, asks false, no awaitsLog, no features, from n14,; membership.announce, asks false, no awaitsLog, no features, from n15,; membership.announce, asks false, no awaitsLog, no features, from n16,; membership.announce, asks false, no awaitsLog, no features, from n17,; membership.announce, asks false, no awaitsLog, no features, from n18,; membership.announce, asks false, no awaitsLog, no features, from n19,; membership.announce, asks false, no awaitsLog, no features, from n20,; membership.announce, asks false, no awaitsLog, no features, from n21,; membership.announce, asks false, no awaitsLog, no features, from n22,; membership.announce, asks false, no awaitsLog, no features, from n23,; membership.announce, asks false, no awaitsLog, no features, from n24,; membership.announce, asks false, no awaitsLog, no features, from n25,; membership.announce, asks false, no awaitsLog, no features, from n26,; membership.announce, asks false, no awaitsLog, no features, from n27,; membership.announce, asks false, no awaitsLog, no features, from n28,; membership.announce, asks false, no awaitsLog, no features, from n29,; membership.announce, asks false, no awaitsLog, no features, from n30,; membership.announce, asks false, no awaitsLog, no features, from n31,; membership.announce, asks false, no awaitsLog, no features, from n32,', `
   in joining.listening
   membership.announce, asks false, no awaitsLog, no features, from n33, → stays
     says membership.sighted {peer: n33, store: sn33, group: g, phase: member, host: 127.0.0.1, port:
@@ -1454,12 +1458,12 @@ given('a node; wire.opened; membership.announce, asks false, no awaitsLog, no fe
     announcementsReceived = 34
 `);
 
-given('a node; wire.opened; membership.announce, asks false, no awaitsLog, no features, from n0,; membership.announce, asks false, no awaitsLog, no features, from n1,; membership.announce, asks false, no awaitsLog, no features, from n2,; membership.announce, asks false, no awaitsLog, no features, from n3,; membership.announce, asks false, no awaitsLog, no features, from n4,; membership.announce, asks false, no awaitsLog, no features, from n5,; membership.announce, asks false, no awaitsLog, no features, from n6,; membership.announce, asks false, no awaitsLog, no features, from n7,; membership.announce, asks false, no awaitsLog, no features, from n8,; membership.announce, asks false, no awaitsLog, no features, from n9,; membership.announce, asks false, no awaitsLog, no features, from n10,; membership.announce, asks false, no awaitsLog, no features, from n11,; membership.announce, asks false, no awaitsLog, no features, from n12,; membership.announce, asks false, no awaitsLog, no features, from n13,; membership.announce, asks false, no awaitsLog, no features, from n14,; membership.announce, asks false, no awaitsLog, no features, from n15,; membership.announce, asks false, no awaitsLog, no features, from n16,; membership.announce, asks false, no awaitsLog, no features, from n17,; membership.announce, asks false, no awaitsLog, no features, from n18,; membership.announce, asks false, no awaitsLog, no features, from n19,; membership.announce, asks false, no awaitsLog, no features, from n20,; membership.announce, asks false, no awaitsLog, no features, from n21,; membership.announce, asks false, no awaitsLog, no features, from n22,; membership.announce, asks false, no awaitsLog, no features, from n23,; membership.announce, asks false, no awaitsLog, no features, from n24,; membership.announce, asks false, no awaitsLog, no features, from n25,; membership.announce, asks false, no awaitsLog, no features, from n26,; membership.announce, asks false, no awaitsLog, no features, from n27,; membership.announce, asks false, no awaitsLog, no features, from n28,; membership.announce, asks false, no awaitsLog, no features, from n29,; membership.announce, asks false, no awaitsLog, no features, from n30,; membership.announce, asks false, no awaitsLog, no features, from n31,; membership.announce, asks false, no awaitsLog, no features, from n32,; membership.announce, asks false, no awaitsLog, no features, from n33,', `
+given('a node; wire.opened, no isUnicast; membership.announce, asks false, no awaitsLog, no features, from n0,; membership.announce, asks false, no awaitsLog, no features, from n1,; membership.announce, asks false, no awaitsLog, no features, from n2,; membership.announce, asks false, no awaitsLog, no features, from n3,; membership.announce, asks false, no awaitsLog, no features, from n4,; membership.announce, asks false, no awaitsLog, no features, from n5,; membership.announce, asks false, no awaitsLog, no features, from n6,; membership.announce, asks false, no awaitsLog, no features, from n7,; membership.announce, asks false, no awaitsLog, no features, from n8,; membership.announce, asks false, no awaitsLog, no features, from n9,; membership.announce, asks false, no awaitsLog, no features, from n10,; membership.announce, asks false, no awaitsLog, no features, from n11,; membership.announce, asks false, no awaitsLog, no features, from n12,; membership.announce, asks false, no awaitsLog, no features, from n13,; membership.announce, asks false, no awaitsLog, no features, from n14,; membership.announce, asks false, no awaitsLog, no features, from n15,; membership.announce, asks false, no awaitsLog, no features, from n16,; membership.announce, asks false, no awaitsLog, no features, from n17,; membership.announce, asks false, no awaitsLog, no features, from n18,; membership.announce, asks false, no awaitsLog, no features, from n19,; membership.announce, asks false, no awaitsLog, no features, from n20,; membership.announce, asks false, no awaitsLog, no features, from n21,; membership.announce, asks false, no awaitsLog, no features, from n22,; membership.announce, asks false, no awaitsLog, no features, from n23,; membership.announce, asks false, no awaitsLog, no features, from n24,; membership.announce, asks false, no awaitsLog, no features, from n25,; membership.announce, asks false, no awaitsLog, no features, from n26,; membership.announce, asks false, no awaitsLog, no features, from n27,; membership.announce, asks false, no awaitsLog, no features, from n28,; membership.announce, asks false, no awaitsLog, no features, from n29,; membership.announce, asks false, no awaitsLog, no features, from n30,; membership.announce, asks false, no awaitsLog, no features, from n31,; membership.announce, asks false, no awaitsLog, no features, from n32,; membership.announce, asks false, no awaitsLog, no features, from n33,', `
   in joining.listening
   wait → stays; no joinAnnounce of joining.listening
 `);
 
-given('a node; wire.opened; wait × 2; genesis.formed; wait; membership.announce, asks false, no awaitsLog, no features, from n0,; membership.announce, asks false, no awaitsLog, no features, from n1,; membership.announce, asks false, no awaitsLog, no features, from n2,; membership.announce, asks false, no awaitsLog, no features, from n3,; membership.announce, asks false, no awaitsLog, no features, from n4,; membership.announce, asks false, no awaitsLog, no features, from n5,; membership.announce, asks false, no awaitsLog, no features, from n6,; membership.announce, asks false, no awaitsLog, no features, from n7,; membership.announce, asks false, no awaitsLog, no features, from n8,; membership.announce, asks false, no awaitsLog, no features, from n9,; membership.announce, asks false, no awaitsLog, no features, from n10,; membership.announce, asks false, no awaitsLog, no features, from n11,; membership.announce, asks false, no awaitsLog, no features, from n12,; membership.announce, asks false, no awaitsLog, no features, from n13,; membership.announce, asks false, no awaitsLog, no features, from n14,; membership.announce, asks false, no awaitsLog, no features, from n15,; membership.announce, asks false, no awaitsLog, no features, from n16,; membership.announce, asks false, no awaitsLog, no features, from n17,; membership.announce, asks false, no awaitsLog, no features, from n18,; membership.announce, asks false, no awaitsLog, no features, from n19,; membership.announce, asks false, no awaitsLog, no features, from n20,; membership.announce, asks false, no awaitsLog, no features, from n21,; membership.announce, asks false, no awaitsLog, no features, from n22,; membership.announce, asks false, no awaitsLog, no features, from n23,; membership.announce, asks false, no awaitsLog, no features, from n24,; membership.announce, asks false, no awaitsLog, no features, from n25,; membership.announce, asks false, no awaitsLog, no features, from n26,; membership.announce, asks false, no awaitsLog, no features, from n27,; membership.announce, asks false, no awaitsLog, no features, from n28,; membership.announce, asks false, no awaitsLog, no features, from n29,; membership.announce, asks false, no awaitsLog, no features, from n30,; membership.announce, asks false, no awaitsLog, no features, from n31,; membership.announce, asks false, no awaitsLog, no features, from n32,; membership.announce, asks false, no awaitsLog, no features, from n33,; membership.announce, asks false, no awaitsLog, no features, from n34,; membership.announce, asks false, no awaitsLog, no features, from n35,; membership.announce, asks false, no awaitsLog, no features, from n36,; membership.announce, asks false, no awaitsLog, no features, from n37,; membership.announce, asks false, no awaitsLog, no features, from n38,', `
+given('a node; wire.opened, no isUnicast; wait × 2; genesis.formed; wait; membership.announce, asks false, no awaitsLog, no features, from n0,; membership.announce, asks false, no awaitsLog, no features, from n1,; membership.announce, asks false, no awaitsLog, no features, from n2,; membership.announce, asks false, no awaitsLog, no features, from n3,; membership.announce, asks false, no awaitsLog, no features, from n4,; membership.announce, asks false, no awaitsLog, no features, from n5,; membership.announce, asks false, no awaitsLog, no features, from n6,; membership.announce, asks false, no awaitsLog, no features, from n7,; membership.announce, asks false, no awaitsLog, no features, from n8,; membership.announce, asks false, no awaitsLog, no features, from n9,; membership.announce, asks false, no awaitsLog, no features, from n10,; membership.announce, asks false, no awaitsLog, no features, from n11,; membership.announce, asks false, no awaitsLog, no features, from n12,; membership.announce, asks false, no awaitsLog, no features, from n13,; membership.announce, asks false, no awaitsLog, no features, from n14,; membership.announce, asks false, no awaitsLog, no features, from n15,; membership.announce, asks false, no awaitsLog, no features, from n16,; membership.announce, asks false, no awaitsLog, no features, from n17,; membership.announce, asks false, no awaitsLog, no features, from n18,; membership.announce, asks false, no awaitsLog, no features, from n19,; membership.announce, asks false, no awaitsLog, no features, from n20,; membership.announce, asks false, no awaitsLog, no features, from n21,; membership.announce, asks false, no awaitsLog, no features, from n22,; membership.announce, asks false, no awaitsLog, no features, from n23,; membership.announce, asks false, no awaitsLog, no features, from n24,; membership.announce, asks false, no awaitsLog, no features, from n25,; membership.announce, asks false, no awaitsLog, no features, from n26,; membership.announce, asks false, no awaitsLog, no features, from n27,; membership.announce, asks false, no awaitsLog, no features, from n28,; membership.announce, asks false, no awaitsLog, no features, from n29,; membership.announce, asks false, no awaitsLog, no features, from n30,; membership.announce, asks false, no awaitsLog, no features, from n31,; membership.announce, asks false, no awaitsLog, no features, from n32,; membership.announce, asks false, no awaitsLog, no features, from n33,; membership.announce, asks false, no awaitsLog, no features, from n34,; membership.announce, asks false, no awaitsLog, no features, from n35,; membership.announce, asks false, no awaitsLog, no features, from n36,; membership.announce, asks false, no awaitsLog, no features, from n37,; membership.announce, asks false, no awaitsLog, no features, from n38,', `
   in member.settled
   membership.announce, asks false, no awaitsLog, no features, from n39, → stays
     says membership.sighted {peer: n39, store: sn39, group: g, phase: member, host: 127.0.0.1, port:
@@ -1469,7 +1473,7 @@ given('a node; wire.opened; wait × 2; genesis.formed; wait; membership.announce
       2667766232
 `);
 
-given('a node; wire.opened; wait × 2; genesis.formed; wait; membership.announce, asks false, no awaitsLog, no features, from n0,; membership.announce, asks false, no awaitsLog, no features, from n1,; membership.announce, asks false, no awaitsLog, no features, from n2,; membership.announce, asks false, no awaitsLog, no features, from n3,; membership.announce, asks false, no awaitsLog, no features, from n4,; membership.announce, asks false, no awaitsLog, no features, from n5,; membership.announce, asks false, no awaitsLog, no features, from n6,; membership.announce, asks false, no awaitsLog, no features, from n7,; membership.announce, asks false, no awaitsLog, no features, from n8,; membership.announce, asks false, no awaitsLog, no features, from n9,; membership.announce, asks false, no awaitsLog, no features, from n10,; membership.announce, asks false, no awaitsLog, no features, from n11,; membership.announce, asks false, no awaitsLog, no features, from n12,; membership.announce, asks false, no awaitsLog, no features, from n13,; membership.announce, asks false, no awaitsLog, no features, from n14,; membership.announce, asks false, no awaitsLog, no features, from n15,; membership.announce, asks false, no awaitsLog, no features, from n16,; membership.announce, asks false, no awaitsLog, no features, from n17,; membership.announce, asks false, no awaitsLog, no features, from n18,; membership.announce, asks false, no awaitsLog, no features, from n19,; membership.announce, asks false, no awaitsLog, no features, from n20,; membership.announce, asks false, no awaitsLog, no features, from n21,; membership.announce, asks false, no awaitsLog, no features, from n22,; membership.announce, asks false, no awaitsLog, no features, from n23,; membership.announce, asks false, no awaitsLog, no features, from n24,; membership.announce, asks false, no awaitsLog, no features, from n25,; membership.announce, asks false, no awaitsLog, no features, from n26,; membership.announce, asks false, no awaitsLog, no features, from n27,; membership.announce, asks false, no awaitsLog, no features, from n28,; membership.announce, asks false, no awaitsLog, no features, from n29,; membership.announce, asks false, no awaitsLog, no features, from n30,; membership.announce, asks false, no awaitsLog, no features, from n31,; membership.announce, asks false, no awaitsLog, no features, from n32,; membership.announce, asks false, no awaitsLog, no features, from n33,; membership.announce, asks false, no awaitsLog, no features, from n34,; membership.announce, asks false, no awaitsLog, no features, from n35,; membership.announce, asks false, no awaitsLog, no features, from n36,; membership.announce, asks false, no awaitsLog, no features, from n37,; membership.announce, asks false, no awaitsLog, no features, from n38,; membership.announce, asks false, no awaitsLog, no features, from n39,', `
+given('a node; wire.opened, no isUnicast; wait × 2; genesis.formed; wait; membership.announce, asks false, no awaitsLog, no features, from n0,; membership.announce, asks false, no awaitsLog, no features, from n1,; membership.announce, asks false, no awaitsLog, no features, from n2,; membership.announce, asks false, no awaitsLog, no features, from n3,; membership.announce, asks false, no awaitsLog, no features, from n4,; membership.announce, asks false, no awaitsLog, no features, from n5,; membership.announce, asks false, no awaitsLog, no features, from n6,; membership.announce, asks false, no awaitsLog, no features, from n7,; membership.announce, asks false, no awaitsLog, no features, from n8,; membership.announce, asks false, no awaitsLog, no features, from n9,; membership.announce, asks false, no awaitsLog, no features, from n10,; membership.announce, asks false, no awaitsLog, no features, from n11,; membership.announce, asks false, no awaitsLog, no features, from n12,; membership.announce, asks false, no awaitsLog, no features, from n13,; membership.announce, asks false, no awaitsLog, no features, from n14,; membership.announce, asks false, no awaitsLog, no features, from n15,; membership.announce, asks false, no awaitsLog, no features, from n16,; membership.announce, asks false, no awaitsLog, no features, from n17,; membership.announce, asks false, no awaitsLog, no features, from n18,; membership.announce, asks false, no awaitsLog, no features, from n19,; membership.announce, asks false, no awaitsLog, no features, from n20,; membership.announce, asks false, no awaitsLog, no features, from n21,; membership.announce, asks false, no awaitsLog, no features, from n22,; membership.announce, asks false, no awaitsLog, no features, from n23,; membership.announce, asks false, no awaitsLog, no features, from n24,; membership.announce, asks false, no awaitsLog, no features, from n25,; membership.announce, asks false, no awaitsLog, no features, from n26,; membership.announce, asks false, no awaitsLog, no features, from n27,; membership.announce, asks false, no awaitsLog, no features, from n28,; membership.announce, asks false, no awaitsLog, no features, from n29,; membership.announce, asks false, no awaitsLog, no features, from n30,; membership.announce, asks false, no awaitsLog, no features, from n31,; membership.announce, asks false, no awaitsLog, no features, from n32,; membership.announce, asks false, no awaitsLog, no features, from n33,; membership.announce, asks false, no awaitsLog, no features, from n34,; membership.announce, asks false, no awaitsLog, no features, from n35,; membership.announce, asks false, no awaitsLog, no features, from n36,; membership.announce, asks false, no awaitsLog, no features, from n37,; membership.announce, asks false, no awaitsLog, no features, from n38,; membership.announce, asks false, no awaitsLog, no features, from n39,', `
   in member.settled
   membership.announce, from c, store sc → stays
     says membership.sighted {peer: c, store: sc, group: "", phase: member, isRetired: true, host:

@@ -108,7 +108,7 @@ const usual = {
     type: 'wire.keysChanged',
     status: { digest: 'dddddddddddddddddddddd', stored: 'dddddddddddddddddddddd' },
   },
-  'wire.opened': { type: 'wire.opened', host: '127.0.0.1', port: 6000 },
+  'wire.opened': { type: 'wire.opened', host: '127.0.0.1', port: 6000, isUnicast: true },
 };
 const events = {
   ...usual,

@@ -46,7 +46,7 @@ const usual = {
   'election.lost': { type: 'election.lost', term: 1, reason: 'a reason' },
   'membership.joined': {
     type: 'membership.joined', peer: 'a', peerIncarnation: 1, store: 'sa', host: '127.0.0.1',
-    port: 6000,
+    port: 6000, isQuiet: true,
   },
   'membership.left': { type: 'membership.left', peer: 'a', how: 'goodbye', reason: 'a reason' },
   'replica.appended': { type: 'replica.appended', index: 2, term: 1, matched: 0, commit: 0 },
@@ -60,7 +60,7 @@ const usual = {
     host: '127.0.0.1', local: { aheadMs: 0, zoneMs: 0 },
   },
   'wire.lost': { type: 'wire.lost', peer: 'a', why: 'reset' },
-  'wire.opened': { type: 'wire.opened', host: '127.0.0.1', port: 6000 },
+  'wire.opened': { type: 'wire.opened', host: '127.0.0.1', port: 6000, isUnicast: true },
 };
 const events = {
   ...usual,
@@ -78,55 +78,75 @@ const events = {
   'election.elected, leader a': { ...usual['election.elected'], leader: 'a' },
   'election.elected, term 2': { ...usual['election.elected'], term: 2 },
   'election.lost, term 2': { ...usual['election.lost'], term: 2 },
-  'membership.joined, host 10.0.0.1': { ...usual['membership.joined'], host: '10.0.0.1' },
-  'membership.joined, host 10.0.0.1, peer n0': {
-    ...usual['membership.joined'], peer: 'n0', host: '10.0.0.1',
+  'membership.joined, host 10.0.0.1, no isQuiet': {
+    type: 'membership.joined', peer: 'a', peerIncarnation: 1, store: 'sa', host: '10.0.0.1',
+    port: 6000,
   },
-  'membership.joined, host 10.0.0.1, peer n1': {
-    ...usual['membership.joined'], peer: 'n1', host: '10.0.0.1',
+  'membership.joined, host 10.0.0.1, no isQuiet, peer n0': {
+    type: 'membership.joined', peer: 'n0', peerIncarnation: 1, store: 'sa', host: '10.0.0.1',
+    port: 6000,
   },
-  'membership.joined, host 10.0.0.1, peer n10': {
-    ...usual['membership.joined'], peer: 'n10', host: '10.0.0.1',
+  'membership.joined, host 10.0.0.1, no isQuiet, peer n1': {
+    type: 'membership.joined', peer: 'n1', peerIncarnation: 1, store: 'sa', host: '10.0.0.1',
+    port: 6000,
   },
-  'membership.joined, host 10.0.0.1, peer n11': {
-    ...usual['membership.joined'], peer: 'n11', host: '10.0.0.1',
+  'membership.joined, host 10.0.0.1, no isQuiet, peer n10': {
+    type: 'membership.joined', peer: 'n10', peerIncarnation: 1, store: 'sa', host: '10.0.0.1',
+    port: 6000,
   },
-  'membership.joined, host 10.0.0.1, peer n12': {
-    ...usual['membership.joined'], peer: 'n12', host: '10.0.0.1',
+  'membership.joined, host 10.0.0.1, no isQuiet, peer n11': {
+    type: 'membership.joined', peer: 'n11', peerIncarnation: 1, store: 'sa', host: '10.0.0.1',
+    port: 6000,
   },
-  'membership.joined, host 10.0.0.1, peer n13': {
-    ...usual['membership.joined'], peer: 'n13', host: '10.0.0.1',
+  'membership.joined, host 10.0.0.1, no isQuiet, peer n12': {
+    type: 'membership.joined', peer: 'n12', peerIncarnation: 1, store: 'sa', host: '10.0.0.1',
+    port: 6000,
   },
-  'membership.joined, host 10.0.0.1, peer n14': {
-    ...usual['membership.joined'], peer: 'n14', host: '10.0.0.1',
+  'membership.joined, host 10.0.0.1, no isQuiet, peer n13': {
+    type: 'membership.joined', peer: 'n13', peerIncarnation: 1, store: 'sa', host: '10.0.0.1',
+    port: 6000,
   },
-  'membership.joined, host 10.0.0.1, peer n15': {
-    ...usual['membership.joined'], peer: 'n15', host: '10.0.0.1',
+  'membership.joined, host 10.0.0.1, no isQuiet, peer n14': {
+    type: 'membership.joined', peer: 'n14', peerIncarnation: 1, store: 'sa', host: '10.0.0.1',
+    port: 6000,
   },
-  'membership.joined, host 10.0.0.1, peer n2': {
-    ...usual['membership.joined'], peer: 'n2', host: '10.0.0.1',
+  'membership.joined, host 10.0.0.1, no isQuiet, peer n15': {
+    type: 'membership.joined', peer: 'n15', peerIncarnation: 1, store: 'sa', host: '10.0.0.1',
+    port: 6000,
   },
-  'membership.joined, host 10.0.0.1, peer n3': {
-    ...usual['membership.joined'], peer: 'n3', host: '10.0.0.1',
+  'membership.joined, host 10.0.0.1, no isQuiet, peer n2': {
+    type: 'membership.joined', peer: 'n2', peerIncarnation: 1, store: 'sa', host: '10.0.0.1',
+    port: 6000,
   },
-  'membership.joined, host 10.0.0.1, peer n4': {
-    ...usual['membership.joined'], peer: 'n4', host: '10.0.0.1',
+  'membership.joined, host 10.0.0.1, no isQuiet, peer n3': {
+    type: 'membership.joined', peer: 'n3', peerIncarnation: 1, store: 'sa', host: '10.0.0.1',
+    port: 6000,
   },
-  'membership.joined, host 10.0.0.1, peer n5': {
-    ...usual['membership.joined'], peer: 'n5', host: '10.0.0.1',
+  'membership.joined, host 10.0.0.1, no isQuiet, peer n4': {
+    type: 'membership.joined', peer: 'n4', peerIncarnation: 1, store: 'sa', host: '10.0.0.1',
+    port: 6000,
   },
-  'membership.joined, host 10.0.0.1, peer n6': {
-    ...usual['membership.joined'], peer: 'n6', host: '10.0.0.1',
+  'membership.joined, host 10.0.0.1, no isQuiet, peer n5': {
+    type: 'membership.joined', peer: 'n5', peerIncarnation: 1, store: 'sa', host: '10.0.0.1',
+    port: 6000,
   },
-  'membership.joined, host 10.0.0.1, peer n7': {
-    ...usual['membership.joined'], peer: 'n7', host: '10.0.0.1',
+  'membership.joined, host 10.0.0.1, no isQuiet, peer n6': {
+    type: 'membership.joined', peer: 'n6', peerIncarnation: 1, store: 'sa', host: '10.0.0.1',
+    port: 6000,
   },
-  'membership.joined, host 10.0.0.1, peer n8': {
-    ...usual['membership.joined'], peer: 'n8', host: '10.0.0.1',
+  'membership.joined, host 10.0.0.1, no isQuiet, peer n7': {
+    type: 'membership.joined', peer: 'n7', peerIncarnation: 1, store: 'sa', host: '10.0.0.1',
+    port: 6000,
   },
-  'membership.joined, host 10.0.0.1, peer n9': {
-    ...usual['membership.joined'], peer: 'n9', host: '10.0.0.1',
+  'membership.joined, host 10.0.0.1, no isQuiet, peer n8': {
+    type: 'membership.joined', peer: 'n8', peerIncarnation: 1, store: 'sa', host: '10.0.0.1',
+    port: 6000,
   },
+  'membership.joined, host 10.0.0.1, no isQuiet, peer n9': {
+    type: 'membership.joined', peer: 'n9', peerIncarnation: 1, store: 'sa', host: '10.0.0.1',
+    port: 6000,
+  },
+  'membership.joined, isQuiet false': { ...usual['membership.joined'], isQuiet: false },
   'membership.joined, peer c, store sc': { ...usual['membership.joined'], peer: 'c', store: 'sc' },
   'membership.joined, store other': { ...usual['membership.joined'], store: 'other' },
   'membership.left, how failed': { ...usual['membership.left'], how: 'failed' },
@@ -145,6 +165,7 @@ const events = {
   'timekeeper.ask, local 0 1': { ...usual['timekeeper.ask'], local: { aheadMs: 0, zoneMs: 1 } },
   'wire.lost, peer c': { ...usual['wire.lost'], peer: 'c' },
   'wire.lost, why refused': { ...usual['wire.lost'], why: 'refused' },
+  'wire.opened, isUnicast false': { ...usual['wire.opened'], isUnicast: false },
 };
 
 const given = (moves: string, table: string) =>
@@ -160,13 +181,15 @@ given('a node', `
     roundInterval of following.rounds.waiting in 20000 ms
   contract.changed → stays; timing.retryMs = 500
   wire.opened → stays; host = 127.0.0.1:6000
+  wire.opened, isUnicast false → stays; host = 127.0.0.1:6000
   replica.configured → stays
     voters = [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}]
   replica.configured, index 0 → stays
     voters = [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}]
   membership.joined → stays; hosts = [[a, 127.0.0.1:6000]]
-  membership.joined, store other → stays; hosts = [[a, 127.0.0.1:6000]]
   membership.joined, peer c, store sc → stays; hosts = [[c, 127.0.0.1:6000]]
+  membership.joined, store other → stays; hosts = [[a, 127.0.0.1:6000]]
+  membership.joined, isQuiet false → stays; hosts = [[a, 127.0.0.1:6000]]
   membership.left → stays
   membership.left, how failed → stays
   election.elected → leading.connections.checking & leading.log.committed
@@ -288,7 +311,7 @@ given('a node; election.elected; replica.appended, commit 1, matched 1', `
   replica.appended, commit 1, matched 1 → stays
 `);
 
-given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1', `
+given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no isQuiet', `
   in following.rounds.waiting & following.paths.confirmed
   wait → following.paths.probing
     missedChecks = [[a, 4]]; checksSinceBeat = [[a, 0]]
@@ -296,7 +319,7 @@ given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1', `
       in 1000 ms
 `);
 
-given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; wait', `
+given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no isQuiet; wait', `
   in following.rounds.waiting & following.paths.probing
   wait → stays
     says wire.send {to: a, message: detector.probe}
@@ -304,7 +327,7 @@ given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; wa
     checkInterval of following.paths.probing in 1000 ms
 `);
 
-given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; election.elected; wait × 3', `
+given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no isQuiet; election.elected; wait × 3', `
   in leading.connections.checking & leading.log.committed
   wait → stays
     says wire.send {to: a, message: detector.probe}
@@ -312,7 +335,7 @@ given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; el
     checkInterval of leading.connections.checking in 1000 ms
 `);
 
-given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; wait × 5', `
+given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no isQuiet; wait × 5', `
   in following.rounds.waiting & following.paths.probing
   wait → stays
     says wire.send {to: a, message: detector.probe}
@@ -322,7 +345,7 @@ given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; wa
     checkInterval of following.paths.probing in 1000 ms
 `);
 
-given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; wait × 6', `
+given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no isQuiet; wait × 6', `
   in following.rounds.waiting & following.paths.probing
   membership.left → stays; says progress.cleared {peer: a}; hosts = []; missedChecks = []
   election.elected → leading.connections.checking & leading.log.committed
@@ -349,18 +372,18 @@ given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; wa
     checkInterval of following.paths.probing in 1000 ms
 `);
 
-given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; wait × 6; membership.joined, peer c, store sc', `
+given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no isQuiet; wait × 6; membership.joined, peer c, store sc', `
   in following.rounds.waiting & following.paths.probing
   wire.lost, peer c → stays; missedChecks = [[a, 9], [c, 4]]
 `);
 
-given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; wait × 6; membership.left', `
+given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no isQuiet; wait × 6; membership.left', `
   in following.rounds.waiting & following.paths.probing
   wire.lost, why refused → stays
   wait → following.paths.confirmed; no checkInterval of following.paths.probing
 `);
 
-given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; wait × 6; detector.alive, from a; wait', `
+given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no isQuiet; wait × 6; detector.alive, from a; wait', `
   in following.rounds.waiting & following.paths.confirmed
   wire.lost → following.paths.probing
     missedChecks = [[a, 4]]
@@ -375,7 +398,7 @@ given('a node; election.elected; replica.appended, matched 2; wait × 8', `
   wait → stays; checkInterval of leading.connections.checking in 1000 ms
 `);
 
-given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; election.elected; wait × 8', `
+given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no isQuiet; election.elected; wait × 8', `
   in leading.connections.checking & leading.log.committed
   wait → stays
     says wire.send {to: a, message: detector.probe}
@@ -395,7 +418,7 @@ given('a node; election.elected; replica.appended, matched 2; wait × 9', `
       leading.log.committing; no checkInterval of leading.connections.checking
 `);
 
-given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; election.elected; wait × 9', `
+given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no isQuiet; election.elected; wait × 9', `
   in leading.connections.checking & leading.log.committed
   election.lost → following.rounds.waiting & following.paths.confirmed
     says progress.cleared {peer: a}
@@ -412,12 +435,12 @@ given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; el
       leading.connections.checking
 `);
 
-given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; election.elected; wait × 9; membership.joined, peer c, store sc; wait', `
+given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no isQuiet; election.elected; wait × 9; membership.joined, peer c, store sc; wait', `
   in leading.connections.checking & leading.log.committed
   detector.beat, from c, store sc → stays; checksSinceBeat = []
 `);
 
-given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; membership.joined, host 10.0.0.1, peer n0; membership.joined, host 10.0.0.1, peer n1; membership.joined, host 10.0.0.1, peer n2; membership.joined, host 10.0.0.1, peer n3; membership.joined, host 10.0.0.1, peer n4; membership.joined, host 10.0.0.1, peer n5; membership.joined, host 10.0.0.1, peer n6; membership.joined, host 10.0.0.1, peer n7; membership.joined, host 10.0.0.1, peer n8; membership.joined, host 10.0.0.1, peer n9; membership.joined, host 10.0.0.1, peer n10; membership.joined, host 10.0.0.1, peer n11; membership.joined, host 10.0.0.1, peer n12; membership.joined, host 10.0.0.1, peer n13; membership.joined, host 10.0.0.1, peer n14; membership.joined, host 10.0.0.1, peer n15', `
+given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no isQuiet; membership.joined, host 10.0.0.1, no isQuiet, peer n0; membership.joined, host 10.0.0.1, no isQuiet, peer n1; membership.joined, host 10.0.0.1, no isQuiet, peer n2; membership.joined, host 10.0.0.1, no isQuiet, peer n3; membership.joined, host 10.0.0.1, no isQuiet, peer n4; membership.joined, host 10.0.0.1, no isQuiet, peer n5; membership.joined, host 10.0.0.1, no isQuiet, peer n6; membership.joined, host 10.0.0.1, no isQuiet, peer n7; membership.joined, host 10.0.0.1, no isQuiet, peer n8; membership.joined, host 10.0.0.1, no isQuiet, peer n9; membership.joined, host 10.0.0.1, no isQuiet, peer n10; membership.joined, host 10.0.0.1, no isQuiet, peer n11; membership.joined, host 10.0.0.1, no isQuiet, peer n12; membership.joined, host 10.0.0.1, no isQuiet, peer n13; membership.joined, host 10.0.0.1, no isQuiet, peer n14; membership.joined, host 10.0.0.1, no isQuiet, peer n15', `
   in following.rounds.waiting & following.paths.confirmed
   wait → following.paths.probing
     missedChecks = [[a, 4]]; checksSinceBeat = [[a, 0]]
@@ -425,7 +448,7 @@ given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; me
       in 1000 ms
 `);
 
-given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; membership.joined, host 10.0.0.1, peer n0; membership.joined, host 10.0.0.1, peer n1; membership.joined, host 10.0.0.1, peer n2; membership.joined, host 10.0.0.1, peer n3; membership.joined, host 10.0.0.1, peer n4; membership.joined, host 10.0.0.1, peer n5; membership.joined, host 10.0.0.1, peer n6; membership.joined, host 10.0.0.1, peer n7; membership.joined, host 10.0.0.1, peer n8; membership.joined, host 10.0.0.1, peer n9; membership.joined, host 10.0.0.1, peer n10; membership.joined, host 10.0.0.1, peer n11; membership.joined, host 10.0.0.1, peer n12; membership.joined, host 10.0.0.1, peer n13; membership.joined, host 10.0.0.1, peer n14; membership.joined, host 10.0.0.1, peer n15; wait', `
+given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no isQuiet; membership.joined, host 10.0.0.1, no isQuiet, peer n0; membership.joined, host 10.0.0.1, no isQuiet, peer n1; membership.joined, host 10.0.0.1, no isQuiet, peer n2; membership.joined, host 10.0.0.1, no isQuiet, peer n3; membership.joined, host 10.0.0.1, no isQuiet, peer n4; membership.joined, host 10.0.0.1, no isQuiet, peer n5; membership.joined, host 10.0.0.1, no isQuiet, peer n6; membership.joined, host 10.0.0.1, no isQuiet, peer n7; membership.joined, host 10.0.0.1, no isQuiet, peer n8; membership.joined, host 10.0.0.1, no isQuiet, peer n9; membership.joined, host 10.0.0.1, no isQuiet, peer n10; membership.joined, host 10.0.0.1, no isQuiet, peer n11; membership.joined, host 10.0.0.1, no isQuiet, peer n12; membership.joined, host 10.0.0.1, no isQuiet, peer n13; membership.joined, host 10.0.0.1, no isQuiet, peer n14; membership.joined, host 10.0.0.1, no isQuiet, peer n15; wait', `
   in following.rounds.waiting & following.paths.probing
   membership.left → stays
     hosts = 342 characters, digest c206c034c10cb67d; missedChecks = []; checksSinceBeat = []

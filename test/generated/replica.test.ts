@@ -77,7 +77,7 @@ const usual = {
   },
   'membership.joined': {
     type: 'membership.joined', peer: 'a', peerIncarnation: 1, store: 'sa', host: '127.0.0.1',
-    port: 6000,
+    port: 6000, isQuiet: true,
   },
   'membership.left': { type: 'membership.left', peer: 'a', how: 'goodbye', reason: 'a reason' },
   'merge.part': {
@@ -264,6 +264,7 @@ const events = {
   'genesis.formed, voters b a': {
     ...usual['genesis.formed'], voters: [{ node: 'b', store: 'sb' }, { node: 'a', store: 'sa' }],
   },
+  'membership.joined, isQuiet false': { ...usual['membership.joined'], isQuiet: false },
   'membership.joined, store other': { ...usual['membership.joined'], store: 'other' },
   'merge.part, from y': { ...usual['merge.part'], from: 'y' },
   'merge.part, from y, isLast true': { ...usual['merge.part'], isLast: true, from: 'y' },
@@ -990,6 +991,7 @@ given('a node', `
   election.advanced → stays; term = 1
   election.advanced, term 0 → stays
   membership.joined → stays
+  membership.joined, isQuiet false → stays
   membership.joined, store other → stays
   membership.left → stays
   genesis.formed → backup
@@ -1135,6 +1137,7 @@ given('a node; genesis.formed, no voters', `
     says wire.send {to: c, message: replica.answer {ticket: 0, problems: [this node is not the
       leader], transient: true}}
   election.advanced, term 0 → stays
+  membership.joined, isQuiet false → stays
   membership.joined, store other → stays
   genesis.formed, no voters → stays
   election.elected → primary
@@ -1584,6 +1587,7 @@ given('a node; genesis.formed; election.elected; node.stopping', `
     term = 2; leader = null; matched = 0
     no drain of draining.waiting
   election.advanced → backup; no drain of draining.waiting
+  membership.joined, isQuiet false → stays
   membership.joined, store other → stays
   genesis.formed, no voters → stays
   election.elected, term 2 → stays
@@ -1766,6 +1770,7 @@ given('a node; genesis.formed, no voters; election.elected; node.stopping', `
 given('a node; genesis.formed; replica.prepare, commit 1, entries 1 term.open, from c, no orders; replica.prepare, commit 1, entries 2 term.open, no ordersInForce,', `
   in backup
   membership.joined → stays; says replica.diverged {leaders: []}; staleLeaders = []
+  membership.joined, isQuiet false → stays; says replica.diverged {leaders: []}; staleLeaders = []
   membership.joined, store other → stays; says replica.diverged {leaders: []}; staleLeaders = []
   membership.left → stays; says replica.diverged {leaders: []}; staleLeaders = []
   detector.beat, commit 1, from b, index 1, leader b, store sb, t (2) → stays

@@ -46,6 +46,8 @@ const TOKEN_CHARS = 11;
 
 export interface PeerExchangeOptions {
   readonly address: Address;
+  /** Defaults to the port of `address`. */
+  readonly tcpPort?: number;
   /** Returns the time on a monotonic clock. */
   now(): number;
   send(to: Address, hello: Hello): void;
@@ -65,6 +67,9 @@ interface Peer {
   /** The token and the checksum in the peer's last hello. */
   token: string;
   checksum: string;
+  isQuiet: boolean;
+  /** With the host, it is the address by which the layers above know the peer. */
+  tcpPort: number;
   /** Incremented when the peer leaves, so that its earlier hellos cannot be replayed. */
   generation: number;
   /** When the peer was added or last activated. */
@@ -104,6 +109,16 @@ export class PeerExchange {
   /** True if a listed address has not responded yet. */
   get hasPendingPeers(): boolean {
     return [...this.#peers.values()].some(({ state }) => state === 'listed');
+  }
+
+  /** Returns the active peers, but of the quiet ones only those at the TCP addresses `neededBy`. */
+  selectRecipients(neededBy?: readonly Address[]): readonly Address[] {
+    if (!neededBy) return this.#active;
+    const isNeeded = ({ isQuiet, address, tcpPort }: Peer) =>
+      !isQuiet || neededBy.some(({ host, port }) => host === address.host && port === tcpPort);
+    return [...this.#peers.values()]
+      .filter((peer) => peer.state === 'active' && isNeeded(peer))
+      .map(({ address }) => address);
   }
 
   /** Expires peers, and sends the hellos that are due to peers and to the given seeds. */
@@ -154,6 +169,8 @@ export class PeerExchange {
     const isNew = peer.state !== 'active' || peer.token !== hello.token;
     peer.token = hello.token;
     peer.checksum = hello.checksum;
+    peer.isQuiet = hello.quiet === true;
+    peer.tcpPort = hello.tcpPort ?? from.port;
     if (isNew) {
       peer.newAtMs = nowMs;
       this.#setState(peer, 'active');
@@ -192,6 +209,8 @@ export class PeerExchange {
       state: 'listed',
       token: '',
       checksum: '',
+      isQuiet: false,
+      tcpPort: address.port,
       generation: 0,
       newAtMs: nowMs,
       receivedAtMs: nowMs,
@@ -240,7 +259,15 @@ export class PeerExchange {
   }
 
   #buildHello(to: Address, echo: string): Hello {
-    return { from: this.#ownKey, token: this.#computeToken(to), echo, checksum: this.#checksum };
+    const { address, tcpPort = address.port } = this.#options;
+    return {
+      from: this.#ownKey,
+      token: this.#computeToken(to),
+      echo,
+      checksum: this.#checksum,
+      quiet: true,
+      ...(tcpPort !== address.port && { tcpPort }),
+    };
   }
 
   #computeToken(address: Address): string {

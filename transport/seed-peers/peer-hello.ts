@@ -36,6 +36,10 @@ export interface Hello {
   readonly echo: string;
   /** A checksum of the addresses of the sender and its active peers. */
   readonly checksum: string;
+  /** True if the sender has the feature `quiet` (`protocol/cluster/quiet-feature.ts`). */
+  readonly quiet?: true;
+  /** The sender's TCP port, if it differs from the port in `from`. */
+  readonly tcpPort?: number;
   /** Some or all of the sender's active peers. */
   readonly peers?: readonly string[];
   /** True if the sender is closing its socket. */
@@ -148,6 +152,8 @@ const hasHelloFields = (value: unknown): value is Hello => {
     checksum,
     peers = [],
     leaving = true,
+    quiet = true,
+    tcpPort = 1,
   }: Record<string, unknown> = {
     ...value,
   };
@@ -156,6 +162,8 @@ const hasHelloFields = (value: unknown): value is Hello => {
     [token, echo, checksum].every(isToken) &&
     Array.isArray(peers) &&
     peers.every(isAddress) &&
-    leaving === true
+    leaving === true &&
+    quiet === true &&
+    Number.isInteger(tcpPort)
   );
 };

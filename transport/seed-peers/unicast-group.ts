@@ -61,7 +61,7 @@ const FAULT_TEXTS: Readonly<Record<HelloFault, string>> = {
 };
 
 export interface UnicastGroupOptions {
-  /** The address of the interface, and the first UDP port to try. */
+  /** The address of the TCP listener. Its port is also the first UDP port to try. */
   readonly firstAddress: Address;
   /** The UDP port at which a host is contacted as a seed. */
   readonly discoveryPort: number;
@@ -115,6 +115,7 @@ export class UnicastGroup {
     this.#log = throttleLog(onStatusChange);
     this.#exchange = new PeerExchange({
       address: this.#address,
+      tcpPort: firstAddress.port,
       now: () => performance.now(),
       send: (to, hello) => {
         if (this.#isReachable(to)) this.#queue.send(socket, encodeHello(hello, keys), to);
@@ -136,9 +137,9 @@ export class UnicastGroup {
     this.#timer = setInterval(() => void this.#tick(), TICK_MS);
   }
 
-  /** Sends a datagram to every active peer, on a best-effort basis. */
-  send(bytes: Uint8Array, isDroppable = false): void {
-    for (const to of this.#exchange.active) {
+  /** Sends a datagram to the active peers, on a best-effort basis. */
+  send(bytes: Uint8Array, isDroppable = false, neededBy?: readonly Address[]): void {
+    for (const to of this.#exchange.selectRecipients(neededBy)) {
       if (this.#queue.hasRoom(isDroppable)) this.#queue.send(this.#socket, bytes, to);
     }
   }

@@ -127,8 +127,12 @@ class FaultyPort implements Port {
     for (const [key, queue] of this.#queues) queue.setCut(this.#isCut(key));
   }
 
-  sendAll(bytes: Uint8Array, isDroppable = false): void {
-    this.#port.sendAll(bytes, isDroppable);
+  get isUnicast(): boolean {
+    return this.#port.isUnicast === true;
+  }
+
+  sendAll(bytes: Uint8Array, isDroppable = false, neededBy?: readonly Address[]): void {
+    this.#port.sendAll(bytes, isDroppable, neededBy);
   }
 
   countUnacknowledged(to: Address): number {

@@ -51,6 +51,8 @@ export interface MemoryOptions {
    */
   later(fn: () => void, ms: number): unknown;
   readonly faults?: Partial<Faults>;
+  /** If true, a broadcast is copied to each host, as with seed peers. Hellos are not simulated. */
+  readonly isUnicast?: boolean;
 }
 
 /**
@@ -75,6 +77,8 @@ export interface Host {
    * same partition.
    */
   side: number;
+  /** False if the host receives every broadcast, also one that is needed only by others. */
+  isQuiet: boolean;
   /** The message handler of the port that is currently open on this host. */
   receiver: Receiver | undefined;
 }

@@ -14,6 +14,7 @@ export interface MemoryPortOptions {
   /** All hosts of the network, including this one. The list grows as hosts are added. */
   readonly hosts: readonly Host[];
   readonly handlers: Handlers;
+  readonly isUnicast: boolean;
   hostAt(address: Address): Host | undefined;
   /** Called once, when the port closes or crashes. */
   onClose(): void;
@@ -21,6 +22,7 @@ export interface MemoryPortOptions {
 
 export class MemoryPort implements Port {
   readonly address: Address;
+  readonly isUnicast: boolean;
   readonly #options: MemoryPortOptions;
   readonly #connections = new Map<string, MemoryConnection>();
   #isOpen = true;
@@ -28,14 +30,20 @@ export class MemoryPort implements Port {
   constructor(options: MemoryPortOptions) {
     this.#options = options;
     this.address = options.host.address;
+    this.isUnicast = options.isUnicast;
     const { handlers } = options;
     options.host.receiver = { heard: (bytes, origin) => handlers.heard(bytes, origin) };
   }
 
-  sendAll(bytes: Uint8Array) {
+  sendAll(bytes: Uint8Array, _isDroppable?: boolean, neededBy?: readonly Address[]) {
     assertDatagram(bytes);
     const { links, host, hosts } = this.#options;
-    if (this.#isOpen) links.multicast(bytes, host, hosts);
+    if (!this.#isOpen) return;
+    if (!this.isUnicast) return links.multicast(bytes, host, hosts);
+    const isNeeded = ({ isQuiet, address }: Host) =>
+      !neededBy || !isQuiet || neededBy.some((one) => one.host === address.host);
+    // Each copy passes the sender's access link.
+    for (const to of hosts) if (to !== host && isNeeded(to)) links.multicast(bytes, host, [to]);
   }
 
   sendOne(to: Address, bytes: Uint8Array, isDroppable = false) {

@@ -30,6 +30,7 @@ export class MemoryNetwork {
    */
   readonly faults: Faults;
   readonly #links: MemoryLinks;
+  readonly #isUnicast: boolean;
   readonly #hosts: Host[] = [];
   readonly #hostsByName = new Map<string, Host>();
   readonly #hostsByAddress = new Map<string, Host>();
@@ -37,16 +38,23 @@ export class MemoryNetwork {
 
   constructor(options: MemoryOptions) {
     this.#links = new MemoryLinks(options);
+    this.#isUnicast = options.isUnicast === true;
     this.faults = this.#links.faults;
   }
 
   /**
    * Returns the transport of the host `name`. A host has at most one open port. After that port
-   * closes, a new one can be opened at the same address, as after a restart.
+   * closes, a new one can be opened at the same address, as after a restart. With
+   * `isQuiet: false`, it receives every broadcast, like a process of 0.10.0.
    */
-  transport(name: string): Transport {
+  transport(name: string, { isQuiet = true } = {}): Transport {
     const host = this.#getOrCreateHost(name);
-    return { open: async (handlers) => this.#open(host, handlers) };
+    return {
+      open: async (handlers) => {
+        host.isQuiet = isQuiet;
+        return this.#open(host, handlers);
+      },
+    };
   }
 
   /**
@@ -142,6 +150,7 @@ export class MemoryNetwork {
       host,
       hosts: this.#hosts,
       handlers,
+      isUnicast: this.#isUnicast,
       hostAt: ({ host: address }) => this.#hostsByAddress.get(address),
       onClose: () => {
         this.#ports.delete(host);
@@ -174,6 +183,7 @@ export class MemoryNetwork {
       multicastOrigin: { via: 'all', host: address.host },
       unicastOrigin: { via: 'one', host: address.host },
       side: 0,
+      isQuiet: true,
       receiver: undefined,
     };
     this.#hosts.push(host);

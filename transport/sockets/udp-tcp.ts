@@ -69,7 +69,10 @@ interface CloseInfo {
 }
 
 /** Delivers the messages that are sent to all nodes. */
-type Group = Multicast | UnicastGroup;
+interface Group {
+  readonly send: Port['sendAll'];
+  close(): Promise<void>;
+}
 
 interface Sockets {
   readonly group: Group;
@@ -79,6 +82,7 @@ interface Sockets {
 
 class UdpTcpPort implements Port {
   readonly address: Address;
+  readonly isUnicast: boolean;
   readonly #group: Group;
   readonly #listener: Listener;
   readonly #handlers: GatedHandlers;
@@ -134,6 +138,7 @@ class UdpTcpPort implements Port {
     this.#keys = keys;
     this.#handlers = handlers;
     this.address = listener.address;
+    this.isUnicast = group instanceof UnicastGroup;
     const checkPeers = () => {
       listener.checkPeers();
       for (const connection of [...this.#connections.values()]) connection.checkPeer();
@@ -142,9 +147,9 @@ class UdpTcpPort implements Port {
     checkPeers();
   }
 
-  sendAll(bytes: Uint8Array, isDroppable = false) {
+  sendAll(bytes: Uint8Array, isDroppable = false, neededBy?: readonly Address[]) {
     assertDatagram(bytes);
-    if (this.#handlers.isOpen) this.#group.send(bytes, isDroppable);
+    if (this.#handlers.isOpen) this.#group.send(bytes, isDroppable, neededBy);
   }
 
   sendOne(to: Address, bytes: Uint8Array, isDroppable = false) {

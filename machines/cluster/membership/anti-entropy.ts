@@ -12,6 +12,7 @@
  */
 import type { Emitted, InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import { VIEW_MAX } from '../../../protocol/cluster/membership-messages.ts';
+import { isQuiet } from '../../../protocol/cluster/quiet-feature.ts';
 import { valueAt } from '../../collections/immutable-map.ts';
 import { type Context, isSelf, type Step, sizeOf } from './membership-state.ts';
 import { addToView, checkDeparture, checksumWithout } from './membership-view.ts';
@@ -115,10 +116,14 @@ const expectedChecksum = (context: Context, leader: string): number =>
   (checksumWithout(context, leader) + entryOf(context.id, context.incarnation).checksum) >>> 0;
 
 /** Returns all nodes in the membership view, including this node. */
-const membersOf = ({ id: node, incarnation, store, address, view }: Context) => {
+const membersOf = (context: Context) => {
+  const { id: node, incarnation, store, address, view } = context;
   const { host = '', port = 0 } = address ?? {};
   const others = view.map(([name, peer]) => ({ node: name, ...peer }));
-  return [{ node, incarnation, store, host, port }, ...others];
+  return [
+    { node, incarnation, store, host, port, ...(isQuiet(context) && { isQuiet: true }) },
+    ...others,
+  ];
 };
 
 const ringEntriesOf = (context: Context) =>

@@ -3,6 +3,7 @@
 import type { Emitted, InboundMessageOf, Only } from '../../../protocol/cluster/event.ts';
 import { ALL_TO_ALL_MAX } from '../../../protocol/cluster/membership-messages.ts';
 import type { Message } from '../../../protocol/cluster/messages.ts';
+import { isQuiet, QUIET_FEATURE } from '../../../protocol/cluster/quiet-feature.ts';
 import { ALL, type Send } from '../../../protocol/cluster/requests.ts';
 import type { ContractState } from '../../../protocol/cluster/timing-change.ts';
 import type { Contract, Timing } from '../../../protocol/district/timing.ts';
@@ -14,6 +15,7 @@ export interface Peer {
   readonly store: string;
   readonly host: string;
   readonly port: number;
+  readonly isQuiet?: boolean;
 }
 
 export interface MembershipInput {
@@ -111,6 +113,7 @@ export const buildAnnouncement = (
     asks,
     versions: [...context.versions],
     ...(context.features && !context.isObserver && { features: [...context.features] }),
+    ...(context.isObserver && isQuiet(context) && { features: [QUIET_FEATURE] }),
     contract: context.digests.contract,
     ...(context.digests.former.length > 0 && { former: [...context.digests.former] }),
     ...(context.digests.next !== null && { next: context.digests.next }),

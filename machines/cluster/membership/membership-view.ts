@@ -5,6 +5,7 @@
 
 import type { Emitted, FactOf, InboundMessageOf, Only } from '../../../protocol/cluster/event.ts';
 import { VIEW_MAX } from '../../../protocol/cluster/membership-messages.ts';
+import { isQuiet } from '../../../protocol/cluster/quiet-feature.ts';
 import { isOutdatedNode } from '../../../protocol/cluster/required-features.ts';
 
 import { contractDifferences, contractDigest } from '../../../protocol/district/timing.ts';
@@ -96,7 +97,8 @@ const admit = (context: Context, event: Announce): Step => {
   };
   const isPeer = context.group !== '' && group === context.group && phase === 'member';
   if (!isPeer) return { emits: [sighted] };
-  const { changed, outputs } = addToView(context, peer, { incarnation, store, host, port });
+  const entry = { incarnation, store, host, port, ...(isQuiet(event) && { isQuiet: true }) };
+  const { changed, outputs } = addToView(context, peer, entry);
   const isFirst = context.view.length === 0;
   return {
     changes: { ...changed, ...(isFirst && { peersSinceAt: event.at }) },
@@ -197,14 +199,18 @@ interface ViewUpdate {
 }
 
 /**
- * Returns the updated membership view and the events to emit after a peer has joined, restarted or
- * changed its address.
+ * Returns the updated membership view and the events to emit after a peer has joined, restarted,
+ * changed its address or turned out to be quiet.
  */
 export const addToView = ({ view, checksum }: ViewState, peer: string, entry: Peer): ViewUpdate => {
   const { incarnation, store, host, port } = entry;
   const existing = valueAt(view, peer);
   const isSame = existing?.incarnation === incarnation && existing.store === store;
-  const isKnown = isSame && existing.host === host && existing.port === port;
+  const isKnown =
+    isSame &&
+    existing.host === host &&
+    existing.port === port &&
+    existing.isQuiet === entry.isQuiet;
   const outputs: ViewUpdate['outputs'] = [];
   if (isKnown || (!existing && view.length >= VIEW_MAX)) {
     return { changed: { view, checksum }, outputs };
@@ -214,7 +220,7 @@ export const addToView = ({ view, checksum }: ViewState, peer: string, entry: Pe
     outputs.push({ type: 'membership.left', peer, how: 'restarted', reason });
   }
   const joined = { peer, peerIncarnation: incarnation, store, host, port };
-  outputs.push({ type: 'membership.joined', ...joined });
+  outputs.push({ type: 'membership.joined', ...joined, ...(entry.isQuiet && { isQuiet: true }) });
   const before = existing ? entryOf(peer, existing.incarnation).checksum : 0;
   const after = entryOf(peer, incarnation).checksum;
   return {
