@@ -1,42 +1,65 @@
 /**
- * Bundles the code that would load slowly as hundreds of small modules: TypeBox, the commands and
- * the entry point `greenwave/cluster`. Rolldown runs after `tsc`, which emits the library module by
- * module. `tools/build/library-imports.ts` lists the other bundled packages; the rest stay external.
+ * Bundles the commands, the entry point `greenwave/cluster`, and every package that is not among the
+ * `dependencies` of `package.json`, so that users install few packages. Rolldown runs after `tsc`,
+ * which emits the library module by module.
  *
  * The commands are CommonJS, which Node.js loads about 100 ms faster than ES modules. That saving is
  * noticeable because `greenwave up` starts eight processes.
  */
 import { chmodSync, existsSync, rmSync, writeFileSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { builtinModules, isBuiltin } from 'node:module';
+import { relative, resolve } from 'node:path';
 import { defineConfig, type InputOptions, type Plugin } from 'rolldown';
+import { esmExternalRequirePlugin } from 'rolldown/plugins';
+import manifest from './package.json' with { type: 'json' };
+import { bundleTypes } from './tools/build/bundled-types.ts';
 import {
-  BUNDLED_PACKAGES,
+  findLibraryDeclarations,
+  findLibrarySources,
+  ignoreOtherFiles,
+} from './tools/build/library-files.ts';
+import { writeLicences } from './tools/build/licence-file.ts';
+import {
+  BUNDLED_XSTATE,
+  formatRedirect,
   PACKAGES_FOLDER,
   REDIRECTS,
   redirectImports,
-} from './tools/build/library-imports.ts';
-import { writeLicences } from './tools/build/licence-file.ts';
+} from './tools/build/xstate-imports.ts';
 
 /** Matches package names, but no relative or absolute path such as `C:\greenwave`. */
 const PACKAGE = /^(?![A-Za-z]:)[^./\\]/;
+const PACKAGE_NAME = /^(@[^/]+\/)?[^/]+/;
+/** Whether a user has the package. XState is installed too, but may have any version. */
+const isInstalled = (specifier: string): boolean =>
+  Object.hasOwn(manifest.dependencies, PACKAGE_NAME.exec(specifier)?.[0] ?? '') &&
+  !(specifier in REDIRECTS);
+const isBundled = (specifier: string): boolean =>
+  !(isBuiltin(specifier) || isInstalled(specifier) || specifier in REDIRECTS);
 /** Rolldown would warn about slow plugins whenever the host is busy. */
 const checks = { bundlerTimings: false };
 const common = {
   platform: 'node',
-  external: (specifier: string) => PACKAGE.test(specifier) && !(specifier in REDIRECTS),
+  external: isInstalled,
   // Prefers a package's ES modules, whose unused exports can be dropped.
   resolve: {
-    conditionNames: ['module', 'import', 'node', 'default'],
+    conditionNames: ['module', 'node', 'default'],
     mainFields: ['module', 'main'],
   },
   checks,
 } satisfies InputOptions;
-const licences = writeLicences('dist/THIRD-PARTY-LICENSES.txt');
 const comments = { legal: true, annotation: false, jsdoc: false };
 
 for (const folder of ['dist/bin', PACKAGES_FOLDER])
   rmSync(folder, { recursive: true, force: true });
+const sources = findLibrarySources();
+const declarations = findLibraryDeclarations();
+ignoreOtherFiles([...sources.keys()], declarations);
 redirectImports();
+const licences = writeLicences(
+  'dist/THIRD-PARTY-LICENSES.txt',
+  bundleTypes(declarations, isBundled),
+);
 
 // The two principal entry points keep their paths, because scripts import a built checkout by path.
 const reExport = (file: string, entryPoint: string) =>
@@ -56,15 +79,37 @@ const builtSeparately = (source: string, target: string): Plugin => ({
       : null,
 });
 
-/** Makes `greenwave/cluster` import the library's packages, but make its own choice of XState. */
-const clusterPackages: Plugin = {
-  name: 'cluster-packages',
+/** Makes `greenwave/cluster` import the library's XState files, but make its own choice. */
+const clusterXState: Plugin = {
+  name: 'cluster-xstate',
   resolveId: (specifier) => {
-    const file = specifier === 'xstate' ? 'cluster-xstate' : REDIRECTS[specifier];
-    const folder = PACKAGES_FOLDER.replace('dist', '.');
-    return file ? { id: `${folder}/${file}.js`, external: 'absolute' } : null;
+    const name = specifier === 'xstate' ? 'cluster-xstate' : REDIRECTS[specifier];
+    return name ? { id: formatRedirect('dist/cluster.js', name), external: 'absolute' } : null;
   },
 };
+
+/** The modules of the library that import a bundled package, by their path in `dist`. */
+const packageImporters = Object.fromEntries(
+  [...sources]
+    .filter(([, packages]) => packages.some(isBundled))
+    .map(([file]) => [file.replace(/\.ts$/, ''), file]),
+);
+
+/** Bundles only the packages of a module of the library. Its other imports stay as `tsc` emits them. */
+const packagesOnly: Plugin = {
+  name: 'packages-only',
+  resolveId: (specifier, importer) => {
+    const file = relative('.', importer ?? '.').replaceAll('\\', '/');
+    if (!sources.has(file)) return null;
+    const name = REDIRECTS[specifier];
+    if (name) return { id: formatRedirect(`dist/${file}`, name), external: 'absolute' };
+    if (!specifier.startsWith('.') || !specifier.endsWith('.ts')) return null;
+    return { id: specifier.replace(/\.ts$/, '.js'), external: 'absolute' };
+  },
+};
+
+/** `createRequire(import.meta.url)` would fail in a user's CommonJS bundle. */
+const importBuiltins = () => esmExternalRequirePlugin({ external: [/^node:/, ...builtinModules] });
 
 /**
  * `npx` makes the command executable only when it first links it, and each build replaces the file.
@@ -76,13 +121,18 @@ const executable: Plugin = {
 
 export default defineConfig([
   {
-    input: 'protocol/typebox.ts',
-    plugins: [licences],
-    output: { file: 'dist/protocol/typebox.js', comments },
+    ...common,
+    input: packageImporters,
+    plugins: [licences, packagesOnly, importBuiltins()],
+    output: {
+      dir: 'dist',
+      chunkFileNames: `${relative('dist', PACKAGES_FOLDER).replaceAll('\\', '/')}/[name]-[hash].js`,
+      comments,
+    },
   },
   {
     ...common,
-    input: BUNDLED_PACKAGES,
+    input: BUNDLED_XSTATE,
     plugins: [licences],
     output: { dir: PACKAGES_FOLDER, comments },
   },
@@ -99,7 +149,9 @@ export default defineConfig([
     // The error classes stay those of the main entry point, so that `instanceof` works with either.
     // Only a lamp driver loads `intersection-file`.
     plugins: [
-      clusterPackages,
+      licences,
+      clusterXState,
+      importBuiltins(),
       [
         'protocol/typebox',
         'protocol/assert',

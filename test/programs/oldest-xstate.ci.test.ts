@@ -88,7 +88,7 @@ test('a bundle that contains LevelDB’s module says that it must stay external'
 });
 
 test.each([
-  ['dist', /typebox .*Haydn Paterson.*xstate .*David Khourshid/s],
+  ['dist', /net-snmp .*Mark Abrahams.*typebox .*Haydn Paterson.*xstate .*David Khourshid/s],
   ['dist/page', /Mike Bostock.*github.com\/kieler\/elkjs.*Eclipse Public License.*Jason Miller/s],
 ])('%s has the licences of the code that is bundled there', (folder, notices) => {
   const file = join(project.folder, 'node_modules/greenwave', folder, 'THIRD-PARTY-LICENSES.txt');

@@ -4,7 +4,17 @@
  */
 import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { isBuiltin } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -106,6 +116,58 @@ test('the package contains the runtime files, but no tests, benchmarks or source
     expect(paths).toContain(path);
   }
   expect(packed.size).toBeLessThan(PACKED_BYTES_MAX);
+});
+
+test('an installation has at most 25 packages and 50 MB on disk', () => {
+  const blockBytes = 4096;
+  const sumOnDisk = (sizes: readonly number[]) =>
+    sizes.reduce((sum, size) => sum + Math.ceil(size / blockBytes) * blockBytes, 0);
+  // A directory takes a block too.
+  const measure = (folder: string) =>
+    sumOnDisk(
+      readdirSync(folder, { recursive: true, encoding: 'utf8' })
+        .map((path) => statSync(join(folder, path)))
+        .map((stats) => (stats.isDirectory() ? blockBytes : stats.size)),
+    );
+  const lock: { packages: Record<string, { dev?: boolean }> } = JSON.parse(
+    readFileSync(join(ROOT, 'package-lock.json'), 'utf8'),
+  );
+  const folders = Object.entries(lock.packages)
+    .filter(([, { dev }]) => !dev)
+    .map(([path]) => (path ? join(ROOT, path) : join(project, 'node_modules/greenwave')));
+  expect(folders.length).toBeLessThanOrEqual(25);
+  expect(sumOnDisk(folders.map(measure))).toBeLessThanOrEqual(50_000_000);
+});
+
+test('every entry point loads and type-checks', () => {
+  const entryPoints = Object.entries(manifest.exports)
+    .filter(([, target]) => typeof target !== 'string')
+    .map(([path]) => `greenwave${path.slice(1)}`);
+  const imports = entryPoints.map((name, k) => `export * as entry${k} from '${name}';\n`);
+  for (const name of ['entries.mts', 'entries.mjs'])
+    writeFileSync(join(project, name), imports.join(''));
+  const options = ['--ignoreConfig', '--strict', '--module', 'nodenext', '--noEmit'];
+  run('node_modules/.bin/tsc', [...options, 'entries.mts']);
+  run('node', ['entries.mjs']);
+});
+
+test('the built files import only each other, modules of Node.js and the dependencies', () => {
+  const folder = join(project, 'node_modules/greenwave');
+  const imports =
+    /^(?:(?:import|export) .*from |import |(?:\w+ \S+ = (?:\S*\()?)?require\()['"]([^'"]+)['"]|(?<!"\()await import\(['"]([^'"]+)['"]\)[;.)]/gm;
+  const isAvailable = (specifier: string, path: string) =>
+    specifier.startsWith('.')
+      ? existsSync(join(folder, path, '..', specifier))
+      : isBuiltin(specifier) || specifier.replace(/\/.*/, '') in manifest.dependencies;
+  const missing = packed.files
+    .filter(({ path }) => /^dist\/(?!page).*\.c?js$/.test(path))
+    .flatMap(({ path }) =>
+      [...readFileSync(join(folder, path), 'utf8').matchAll(imports)]
+        .map(([, named, dynamic]) => named ?? dynamic ?? '')
+        .filter((specifier) => !isAvailable(specifier, path))
+        .map((specifier) => `${path} imports ${specifier}`),
+    );
+  expect(missing).toEqual([]);
 });
 
 test('every file listed in `exports` is in the package', () => {

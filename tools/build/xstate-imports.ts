@@ -1,5 +1,5 @@
 /**
- * Decides which copy of a package the built library loads. The source imports packages by name, and
+ * Decides which copy of XState the built library loads. The source imports it by name, and
  * the build redirects those imports to files in `dist/runtime/packages`.
  *
  * The library runs on the project's XState where it can, so that both share one copy. Otherwise it
@@ -9,19 +9,12 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import * as xstate from 'xstate';
 import manifest from 'xstate/package.json' with { type: 'json' };
+import { LIBRARY_FOLDERS } from './library-files.ts';
 
 export const PACKAGES_FOLDER = 'dist/runtime/packages';
 
-/**
- * The bundled packages, by file name. A user's bundler cannot follow the UMD file of jsonc-parser,
- * and XState 5.19 has no `xstate/graph`.
- */
-export const BUNDLED_PACKAGES = {
-  'bundled-xstate': 'xstate',
-  'xstate-graph': 'xstate/graph',
-  'jsonc-parser': 'jsonc-parser',
-  snappy: 'hyparquet/src/snappy.js',
-};
+/** The bundled copy of XState, by file name. XState 5.19 has no `xstate/graph`. */
+export const BUNDLED_XSTATE = { 'bundled-xstate': 'xstate', 'xstate-graph': 'xstate/graph' };
 
 /** The modules that choose a copy of XState, each with the project's versions that it accepts. */
 const XSTATE_CHOICES = {
@@ -30,10 +23,10 @@ const XSTATE_CHOICES = {
   'cluster-xstate': /^5\.(19|[2-9]\d|\d{3})\./,
 };
 
-/** The file that the library imports in place of a package. */
+/** The file that the library imports in place of a module of XState. */
 export const REDIRECTS: Readonly<Record<string, string>> = {
-  ...Object.fromEntries(Object.entries(BUNDLED_PACKAGES).map(([file, name]) => [name, file])),
   xstate: 'xstate',
+  'xstate/graph': 'xstate-graph',
   'xstate/package.json': 'xstate',
 };
 
@@ -52,25 +45,15 @@ const formatChoice = (versions: RegExp): string =>
 
 const IMPORT = /^((?:import|export|\}).*? from )'([^'.]+[^']*)'( with \{ type: 'json' \})?/gm;
 
-const redirect = (file: string, text: string): string => {
-  const path = relative(dirname(file), PACKAGES_FOLDER).replaceAll('\\', '/');
-  return text.replace(IMPORT, (line, start: string, specifier: string) =>
-    specifier in REDIRECTS ? `${start}'./${path}/${REDIRECTS[specifier]}.js'` : line,
-  );
-};
+/** Returns the specifier with which the built `file` imports the file `name` of the packages. */
+export const formatRedirect = (file: string, name: string): string =>
+  `./${relative(dirname(file), PACKAGES_FOLDER).replaceAll('\\', '/')}/${name}.js`;
 
-/** The folders of the library that may import a redirected package. */
-const LIBRARY_FOLDERS = [
-  'actors',
-  'formats',
-  'gateways',
-  'library',
-  'machines',
-  'runtime',
-  'simulation',
-  'studies',
-  'xstate-tools',
-];
+const redirect = (file: string, text: string): string =>
+  text.replace(IMPORT, (line, start: string, specifier: string) => {
+    const name = REDIRECTS[specifier];
+    return name ? `${start}'${formatRedirect(file, name)}'` : line;
+  });
 
 const NO_CHECK = '// @ts-nocheck\n';
 
