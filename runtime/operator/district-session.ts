@@ -119,6 +119,12 @@ export class DistrictSession<C extends DistrictClient = DistrictClient> implemen
     return description ? nodesOf(description) : [];
   }
 
+  /** Returns the node that controls a signal group. */
+  nodeOfGroup(id: string, group: string): string | undefined {
+    const description = this.intersections().get(id);
+    return description?.node ?? description?.nodes?.[group];
+  }
+
   /** Returns the first obstacle at an intersection, or that of the whole district. */
   findObstacle(id?: string, options: ObstacleOptions = {}): Obstacle | undefined {
     const { ignores = [], ownCall, nodes = this.nodesAt(id ?? '') } = options;

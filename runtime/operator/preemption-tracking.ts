@@ -17,7 +17,7 @@ import { Stopwatch } from './stopwatch.ts';
 /** Timeout for the lamps to turn green. */
 export const GREEN_TIMEOUT_MS = 120_000;
 /**
- * Time to wait, after the first signal group turns green, for the other signal groups of the same
+ * Time to wait, after the requested signal group turns green, for the other signal groups of the same
  * stage.
  */
 const SETTLE_MS = 500;
@@ -43,8 +43,8 @@ export interface CallOutcome extends Leg {
   readonly isRenewal?: true;
   /**
    * Latencies of a preemption request, measured from the operator's command: until the request was
-   * committed (`commitMs`), until the first node received it (`takenMs`) and until the first lamp
-   * turned green (`greenMs`).
+   * committed (`commitMs`), until the first node received it (`takenMs`) and until the signal
+   * group turned green (`greenMs`).
    */
   readonly commitMs: number;
   readonly takenMs: number | null;
@@ -75,9 +75,20 @@ class CallRecord {
   ending: Pick<CallOutcome, 'hasExpired' | 'isOverdue' | 'clearedBy'> = {};
   waitedFor: readonly string[] = [];
   #isCommitted = false;
+  readonly #groupNode: string | undefined;
+
+  /** `groupNode` controls the requested signal group. */
+  constructor(groupNode: string | undefined) {
+    this.#groupNode = groupNode;
+  }
+
+  /** Another signal group of the stage may turn green earlier, which does not serve the call. */
+  get greenMs(): number | null {
+    return this.times.read('lit', this.#groupNode);
+  }
 
   get isOver(): boolean {
-    return this.times.read('lit') !== null || this.isCleared;
+    return this.greenMs !== null || this.isCleared;
   }
 
   /** Updates the progress of a preemption request when a command is committed to the log. */
@@ -111,7 +122,10 @@ export const trackCalls = (
   legs: readonly Leg[],
 ): Dispatch<CallOutcome[]> => {
   const { client } = session;
-  const calls = legs.map((leg) => ({ leg, record: new CallRecord() }));
+  const calls = legs.map((leg) => ({
+    leg,
+    record: new CallRecord(session.nodeOfGroup(leg.intersection, leg.group)),
+  }));
   client.onCommit((command, before) => {
     for (const { leg, record } of calls) record.record(leg, command, before);
   });
@@ -142,7 +156,7 @@ export const trackCalls = (
             record.times.record('lit', node);
         }
       }
-      const greenMs = record.times.read('lit');
+      const { greenMs } = record;
       const settleMs = nodes.length === 1 ? 0 : SETTLE_MS;
       if (greenMs !== null)
         return { status: record.times.elapsedMs - greenMs >= settleMs ? 'done' : 'waiting' };
@@ -152,13 +166,13 @@ export const trackCalls = (
       return { status: record.isCleared || isOverdue ? 'failed' : 'waiting', obstacle };
     },
     result: () =>
-      calls.map(({ leg, record: { times, isCleared, ending, waitedFor } }, k) => ({
+      calls.map(({ leg, record: { times, greenMs, isCleared, ending, waitedFor } }, k) => ({
         ...leg,
         index: readCommit(k).index,
         ...(renewals.includes(leg) && { isRenewal: true as const }),
         commitMs: readCommit(k).commitMs,
         takenMs: times.read('taken'),
-        greenMs: times.read('lit'),
+        greenMs,
         isCleared,
         ...ending,
         waitedFor,

@@ -34,7 +34,10 @@ export const requestPriority = (
     if (result.greenMs === null)
       result = { ...result, greenMs: realClock.now() - startMs, ...fields };
   };
-  client.onLampStatus((status) => status.moment === 'lit' && status.call === id && recordGreen());
+  const groupNode = session.nodeOfGroup(intersection, group);
+  client.onLampStatus((status) => {
+    if (status.moment === 'lit' && status.call === id && status.from === groupNode) recordGreen();
+  });
   return {
     send: async () => {
       const { index, ms } = await client.commit({ kind: 'priority.call', ...call });
