@@ -120,9 +120,10 @@ export const eventSchema = Type.Object({
 export type CityEvent = Static<typeof eventSchema>;
 
 /**
- * A chunk of an intersection's high-resolution event log: all events from `fromMs` (inclusive) to
- * `untilMs` (exclusive). A chunk normally starts where the previous chunk ended. If events were
- * deleted from the local log before they could be forwarded, `lostMs` is the length of the gap.
+ * A chunk of an intersection's high-resolution event log: the events that were written after those
+ * of the previous chunk. With it, the log is complete up to `untilMs` (exclusive), where the next
+ * chunk starts unless the clock goes back. If events were deleted from the local log before they
+ * could be forwarded, `lostMs` is the length of the gap.
  */
 export const logChunkSchema = Type.Object({
   ...headerFields,
@@ -130,6 +131,10 @@ export const logChunkSchema = Type.Object({
   fromMs: timestamp,
   untilMs: timestamp,
   lostMs: Type.Optional(timestamp),
+  /** Where the gateway continues: the last record that it has read from each process. */
+  bookmarks: Type.Optional(
+    Type.Array(Type.Object({ writer: text, run: text, counter: count, atMs: timestamp })),
+  ),
   /** One row per event: milliseconds after `fromMs`, event code and parameter. */
   rows: Type.Array(Type.Tuple([count, count, count]), { maxItems: CHUNK_ROWS_MAX }),
 });

@@ -1,6 +1,7 @@
 /** Reads the event log of an intersection from the files that its processes write on this host. */
 
 import { openCabinetRecords } from '../../formats/event-log/files/cabinet-files.ts';
+import { selectSince } from '../../formats/event-log/files/select-since.ts';
 import { StartOffsets } from '../../formats/event-log/files/start-offset.ts';
 import type { LogEvent } from '../../formats/event-log/log-event.ts';
 import { createLocalTimeConverter } from '../../formats/event-log/recording/local-time.ts';
@@ -25,8 +26,8 @@ interface TimeRange {
   /** End of the range, in milliseconds since the Unix epoch. */
   readonly untilMs?: number;
   /**
-   * If true, `since` is where a poller has stopped. Every event after that moment counts, even if the
-   * end of daylight saving time gives it an earlier local time.
+   * If true, `since` is where a poller has stopped. Every event after that moment counts, even if a
+   * corrected clock or the end of daylight saving time gives it an earlier local time.
    */
   readonly isPoll?: boolean;
 }
@@ -63,7 +64,7 @@ export const openCabinetLog = ({
     device,
     phases: [...new Set(numbers?.groups.values())].sort((one, other) => one - other),
     async *read({ since, untilMs = Number.POSITIVE_INFINITY, isPoll = false }) {
-      const options = { sinceMs: since - TIME_ZONE_MARGIN_MS, startOffsets, note };
+      const options = { sinceMs: since - TIME_ZONE_MARGIN_MS, isTail: isPoll, startOffsets, note };
       const records = await openCabinetRecords(folder, id, options).catch((error) => {
         const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
         throw new OperatorError(
@@ -72,14 +73,11 @@ export const openCabinetLog = ({
             : formatReadError(folder, error),
         );
       });
-      let firstMs = Number.POSITIVE_INFINITY;
-      for await (const events of mergeRecords(records)) {
-        yield events.flatMap((event) => {
-          const at = toLocalTime(event.at);
-          if (isPoll && at >= since) firstMs = Math.min(firstMs, event.at);
-          const isWanted = event.at < untilMs && (at >= since || event.at >= firstMs);
-          return isWanted ? [{ ...event, at, device }] : [];
-        });
+      const selected = records.map((writer) => selectSince(writer, { since, isPoll, toLocalTime }));
+      for await (const events of mergeRecords(selected)) {
+        yield events.flatMap((event) =>
+          event.at < untilMs ? [{ ...event, at: toLocalTime(event.at), device }] : [],
+        );
       }
     },
   };

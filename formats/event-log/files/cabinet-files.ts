@@ -3,7 +3,7 @@ import { type FileHandle, open, readdir } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { createGapMarker } from '../log-gaps.ts';
-import { TICK_MS } from '../recording/cabinet-event.ts';
+import { type CabinetEvent, TICK_MS } from '../recording/cabinet-event.ts';
 import { type CabinetRecord, parseRecord, readLastEventTime } from '../recording/records.ts';
 import { StartOffsets } from './start-offset.ts';
 
@@ -34,41 +34,54 @@ export const NTCIP_WRITER = 'ntcip';
 export interface ReadOptions {
   /** Records that end before this time are skipped. In milliseconds since the Unix epoch. */
   readonly sinceMs: number;
+  /** If true, every record after the first that reaches `sinceMs` is read, whatever its time. */
+  readonly isTail?: boolean;
   /** A reader that polls passes the same object each time. */
   readonly startOffsets?: StartOffsets;
   /** Called with a warning about damaged records that are skipped. */
   readonly note: (text: string) => void;
 }
 
-/**
- * Returns one stream of records for each process, in the order in which they were written. Throws
- * file system errors.
- */
+/** Lists the files of each process, the current one first. Throws file system errors. */
+export const listWriters = async (
+  folder: string,
+  intersection: string,
+): Promise<{ writer: string; paths: string[] }[]> => {
+  const directory = cabinetFolder(folder, intersection);
+  const files = await readdir(directory);
+  const names = new Set(
+    files
+      .map((name) => name.replace(ROTATED_SUFFIX, ''))
+      .filter((name) => name.endsWith(EXTENSION)),
+  );
+  return [...names].sort().map((name) => ({
+    writer: basename(name, EXTENSION),
+    paths: [name, `${name}${ROTATED_SUFFIX}`]
+      .filter((part) => files.includes(part))
+      .map((part) => join(directory, part)),
+  }));
+};
+
+/** Returns the records of one process, in the order in which they were written. */
+export const openWriterRecords = async (
+  paths: readonly string[],
+  options: ReadOptions,
+): Promise<AsyncIterable<CabinetRecord>> => {
+  // Open the current log file before the rotated one. If a rotation happens in between, records
+  // are duplicated rather than lost.
+  const opened: OpenFile[] = [];
+  for (const path of paths) opened.unshift({ path, file: await open(path) });
+  return readWriterRecords(opened, options);
+};
+
+/** Returns one stream of records for each process. Throws file system errors. */
 export const openCabinetRecords = async (
   folder: string,
   intersection: string,
   options: ReadOptions,
 ): Promise<AsyncIterable<CabinetRecord>[]> => {
-  const directory = cabinetFolder(folder, intersection);
-  const files = await readdir(directory);
-  const writers = new Set(
-    files
-      .map((name) => name.replace(ROTATED_SUFFIX, ''))
-      .filter((name) => name.endsWith(EXTENSION)),
-  );
-  const parts: OpenFile[][] = [];
-  for (const name of [...writers].sort()) {
-    // Open the current log file before the rotated one. If a rotation happens in between, records
-    // are duplicated rather than lost.
-    const existing = [name, `${name}${ROTATED_SUFFIX}`].filter((part) => files.includes(part));
-    const opened: OpenFile[] = [];
-    for (const part of existing) {
-      const path = join(directory, part);
-      opened.unshift({ path, file: await open(path) });
-    }
-    parts.push(opened);
-  }
-  return parts.map((opened) => readWriterRecords(opened, options));
+  const writers = await listWriters(folder, intersection);
+  return Promise.all(writers.map(({ paths }) => openWriterRecords(paths, options)));
 };
 
 /**
@@ -102,11 +115,18 @@ interface Position {
   previous?: CabinetRecord | string;
 }
 
+const isInTail = ({ counters }: Position, { isTail = false }: ReadOptions): boolean =>
+  isTail && counters.size > 0;
+
 /**
- * Returns a record with gap markers if the process restarted or lost records before `record`. The
+ * Returns gap markers if the process restarted or lost records before `record`. The
  * reader adds them, because a process that is killed cannot.
  */
-const markGap = (path: string, { previous }: Position, record: CabinetRecord): CabinetRecord[] => {
+const listGapMarkers = (
+  path: string,
+  { previous }: Position,
+  record: CabinetRecord,
+): CabinetEvent[] => {
   if (previous === undefined) return [];
   const last = typeof previous === 'string' ? parseRecord(previous) : previous;
   if (last?.run === record.run && last.counter + 1 === record.counter) return [];
@@ -120,7 +140,7 @@ const markGap = (path: string, { previous }: Position, record: CabinetRecord): C
   const start = marker
     .start(from)
     .filter(({ code, parameter }) => code !== final?.code || parameter !== final.parameter);
-  return [{ ...record, events: [...start, ...marker.end(to)] }];
+  return [...start, ...marker.end(to)];
 };
 
 /**
@@ -144,14 +164,15 @@ async function* readWriterRecords(
 async function* readFileRecords(
   { path, file }: OpenFile,
   position: Position,
-  { sinceMs, startOffsets = new StartOffsets(), note }: ReadOptions,
+  options: ReadOptions,
 ): AsyncGenerator<CabinetRecord> {
+  const { sinceMs, startOffsets = new StartOffsets(), note } = options;
   const { counters } = position;
   let damaged = 0;
-  const start = await startOffsets.find(file, sinceMs);
+  const start = isInTail(position, options) ? 0 : await startOffsets.find(file, sinceMs);
   for await (const line of createInterface({ input: file.createReadStream({ start }) })) {
     if (line === '') continue;
-    if (readLastEventTime(line) < sinceMs) {
+    if (!isInTail(position, options) && readLastEventTime(line) < sinceMs) {
       position.previous = line;
       continue;
     }
@@ -159,9 +180,9 @@ async function* readFileRecords(
     if (!record) damaged += 1;
     else if (record.counter > (counters.get(record.run) ?? 0)) {
       counters.set(record.run, record.counter);
-      yield* markGap(path, position, record);
+      const markers = listGapMarkers(path, position, record);
       position.previous = record;
-      yield record;
+      yield { ...record, events: [...markers, ...record.events] };
     }
   }
   if (damaged === 0) return;

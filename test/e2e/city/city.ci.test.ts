@@ -107,8 +107,13 @@ test.skipIf(!isAvailable)(
     });
     for (const [k, part] of parts.entries()) {
       if (k > 0) expect(part.fromMs).toBe(parts[k - 1]?.untilMs);
-      for (const [afterMs] of part.rows) expect(part.fromMs + afterMs).toBeLessThan(part.untilMs);
     }
+    const rowsOfParts = parts.map(
+      ({ fromMs, rows }) =>
+        new Set(rows.map(([afterMs, ...event]) => `${fromMs + afterMs} ${event}`)),
+    );
+    const rows = rowsOfParts.flatMap((rowsOfPart) => [...rowsOfPart]);
+    expect(rows).toEqual([...new Set(rows)]);
     two.signal('SIGTERM');
     expect(await two.ended()).toBe(0);
   },
