@@ -12,7 +12,7 @@ export const formatActorsHint = ({ stream }: InspectorAddresses): string =>
 
 /** `frame` is the inspector on which the page opens, if that is not the local view. */
 export const formatInspectorAddresses = (
-  { page, stream, statecharts }: InspectorAddresses,
+  { page, stream, receiver, statecharts }: InspectorAddresses,
   frame: URL | undefined,
 ): string =>
   [
@@ -23,7 +23,7 @@ export const formatInspectorAddresses = (
     ...(frame || statecharts
       ? []
       : ['This installation has no web UI. For Stately’s inspector, add --stately.']),
-    `${pc.bold(stream)}    for createWebSocketReceiver from @statelyai/inspect`,
+    `${pc.bold(receiver)}    for createWebSocketReceiver from @statelyai/inspect`,
     'The nodes that you run on this host appear by themselves.',
     `For every event of a node, start it with ${pc.dim(`--inspect ${stream}`)}`,
   ].join('\n');

@@ -13,11 +13,12 @@ import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { generateToken } from '../../runtime/http/local-user.ts';
 import { HAS_SIGNALS, WITHOUT_CTRL_C } from '../../runtime/io/child-processes.ts';
 import { createLivePrinter, journalNotice } from '../../runtime/io/live-output.ts';
 import { onStopSignal, startGreenwave } from '../../runtime/io/process-io.ts';
 import { releaseChild } from '../../runtime/io/supervision.ts';
-import { generateToken, startWebUi } from '../../visualizer/server/page-server.ts';
+import { startWebUi } from '../../visualizer/server/page-server.ts';
 import { PageStream } from '../../visualizer/server/page-stream.ts';
 import {
   type ChildExit,

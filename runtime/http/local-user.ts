@@ -1,9 +1,9 @@
 /**
  * Keeps other users of this host from reading what a local server shows. A TCP port has no file
- * permissions, but Linux lists the owner of every socket (proc_net(5)). Where it does not, or on
- * another system, every connection is accepted. A token in the URL would work everywhere, but the
- * receivers of `@statelyai/inspect` and bookmarks connect to a fixed address.
+ * permissions, so a reader presents the token of the printed address. Linux lists the owner of
+ * every socket (proc_net(5)), so there the command's own user needs no token, and bookmarks work.
  */
+import { randomBytes, timingSafeEqual } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { endianness } from 'node:os';
@@ -33,21 +33,41 @@ const listOwnUids = (): (number | undefined)[] => [
   Number(process.env['SUDO_UID']),
 ];
 
-/** Returns the reason for rejecting a connection to 127.0.0.1, or undefined if its user may read. */
-export const checkLocalUser = (
-  connection: Connection,
-  uids = listOwnUids(),
-): string | undefined => {
-  const rows = readTable('tcp');
-  // A working table has at least the server's own socket.
-  if (rows.length === 0) return undefined;
+const isOwnUser = (connection: Connection, uids: readonly (number | undefined)[]): boolean => {
   const client = formatEndpoint(connection.remoteAddress, connection.remotePort);
   const server = formatEndpoint(connection.localAddress, connection.localPort);
   const isClient = ([, from = '', to = '']: string[]) =>
     from.endsWith(client) && to.endsWith(server);
   // The kernel can skip a row while other sockets close, so a miss is read once more.
-  const row = rows.find(isClient) ?? [...readTable('tcp6'), ...readTable('tcp')].find(isClient);
-  return row && uids.includes(Number(row[UID_COLUMN]))
-    ? undefined
-    : 'the connection belongs to another user; open the page as the user who runs this command';
+  const row =
+    readTable('tcp').find(isClient) ?? [...readTable('tcp6'), ...readTable('tcp')].find(isClient);
+  return row !== undefined && uids.includes(Number(row[UID_COLUMN]));
 };
+
+/** Generates the secret token of one run. */
+export const generateToken = (): string => randomBytes(18).toString('base64url');
+
+export const isValidToken = (candidate: string, token: string): boolean => {
+  const [a, b] = [Buffer.from(candidate), Buffer.from(token)];
+  return a.length === b.length && timingSafeEqual(a, b);
+};
+
+/** Returns a token if readers need one. A working table has at least the listening socket. */
+export const generateReaderToken = (): string | undefined =>
+  readTable('tcp').length === 0 ? generateToken() : undefined;
+
+/** Returns the reason for rejecting a connection to 127.0.0.1, or undefined if it may read. */
+export const checkReader = (
+  { socket, url = '' }: { readonly socket: Connection; readonly url?: string | undefined },
+  token: string | undefined,
+  uids = listOwnUids(),
+): string | undefined => {
+  const presented = new URLSearchParams(url.split('?')[1]).get('token') ?? '';
+  return (token !== undefined && isValidToken(presented, token)) || isOwnUser(socket, uids)
+    ? undefined
+    : 'the connection may belong to another user; open the address that the command printed, as the user who runs it';
+};
+
+/** The page reads its token from the fragment, which browsers do not send to servers. */
+export const withToken = (page: string, token: string | undefined): string =>
+  token === undefined ? page : `${page}#token=${token}`;

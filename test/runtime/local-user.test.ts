@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
-import { checkLocalUser } from '../../runtime/http/local-user.ts';
+import { checkReader } from '../../runtime/http/local-user.ts';
 
 test('a connection is accepted only from a permitted user', { tags: 'linux' }, async () => {
   const server = createServer().listen(0, '127.0.0.1');
@@ -14,10 +14,18 @@ test('a connection is accepted only from a permitted user', { tags: 'linux' }, a
     server.close();
   });
   const uid = process.geteuid?.() ?? 0;
-  expect(checkLocalUser(socket)).toBeUndefined();
-  expect(checkLocalUser(socket, [uid])).toBeUndefined();
-  expect(checkLocalUser(socket, [uid + 1])).toMatch(/another user/);
+  expect(checkReader({ socket }, undefined)).toBeUndefined();
+  expect(checkReader({ socket }, undefined, [uid])).toBeUndefined();
+  expect(checkReader({ socket }, undefined, [uid + 1])).toMatch(/another user/);
   const { localAddress, localPort, remoteAddress } = socket;
   const unlisted = { localAddress, localPort, remoteAddress, remotePort: 1 };
-  expect(checkLocalUser(unlisted)).toMatch(/another user/);
+  expect(checkReader({ socket: unlisted }, undefined)).toMatch(/another user/);
+});
+
+test('a reader whose user is unknown needs the token', () => {
+  const socket = { localAddress: '127.0.0.1', localPort: 1, remoteAddress: '', remotePort: 1 };
+  expect(checkReader({ socket, url: '/stream?token=secret' }, 'secret')).toBeUndefined();
+  for (const url of ['/stream', '/stream?token=', '/stream?token=secreT'])
+    expect(checkReader({ socket, url }, 'secret')).toMatch(/another user/);
+  expect(checkReader({ socket, url: '/?token=' }, undefined)).toMatch(/another user/);
 });

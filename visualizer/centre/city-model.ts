@@ -3,6 +3,7 @@
  * status. The model reconnects after a lost connection, and the first message on each connection
  * contains the full state.
  */
+
 import { batch, computed, signal } from '@preact/signals';
 import type { DistrictUpdate } from '../../gateways/city/centre/city-state.ts';
 import {
@@ -18,7 +19,8 @@ import {
 import type { CentreMessage } from '../../gateways/city/centre/page-messages.ts';
 import { insertTimelineEvent, type TimelineEvent } from '../../gateways/city/centre/timeline.ts';
 import type { DistrictMap } from '../../gateways/city/messages.ts';
-import { STREAM_PATH } from '../model/stream-messages.ts';
+import { formatStreamUrl, STREAM_PATH } from '../model/stream-messages.ts';
+import { loadToken } from '../sources/access-token.ts';
 
 const RECONNECT_DELAY_MS = 1_000;
 /**
@@ -87,7 +89,7 @@ export class CityModel {
   }
 
   #connect(): void {
-    const socket = new WebSocket(`ws://${location.host}${STREAM_PATH}`);
+    const socket = new WebSocket(formatStreamUrl(location.host, STREAM_PATH, loadToken()));
     let isFirst = true;
     socket.addEventListener('message', ({ data }: MessageEvent<string>) => {
       this.#handleMessage(JSON.parse(data) as CentreMessage, isFirst);

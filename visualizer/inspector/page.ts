@@ -5,7 +5,7 @@
  * Statecharts view of the web UI.
  */
 import { createHash } from 'node:crypto';
-import { STATECHARTS_PATH } from '../model/inspector-paths.ts';
+import { STATECHARTS_PATH, TOKEN_KEY } from '../model/inspector-paths.ts';
 
 const HOSTED_INSPECTOR = new URL('https://stately.ai/inspect');
 
@@ -49,6 +49,9 @@ iframe { flex: 1; min-width: 0; border: 0 }
 const buildScript = (origin: string): string => `
 const find = (selector) => document.querySelector(selector);
 const origin = ${JSON.stringify(origin)};
+const printed = new URLSearchParams(location.hash.slice(1)).get('token');
+if (printed) sessionStorage.setItem('${TOKEN_KEY}', printed);
+const token = sessionStorage.getItem('${TOKEN_KEY}') ?? '';
 let stream;
 let mayLeave = true;
 const fallBack = () => { if (mayLeave && find('a')) location.replace(find('a').href); };
@@ -63,7 +66,7 @@ find('button')?.addEventListener('click', () => {
 const running = new Set();
 const updateHint = () => { find('#no-node').hidden = running.size > 0; };
 const open = () => {
-  const opened = new WebSocket('ws://' + location.host);
+  const opened = new WebSocket('ws://' + location.host + '/?' + new URLSearchParams({ token }));
   const former = stream;
   stream = opened;
   former?.close();

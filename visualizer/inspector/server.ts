@@ -22,7 +22,7 @@ import {
   requestTimeouts,
   sendRejection,
 } from '../../runtime/http/local-http.ts';
-import { checkLocalUser } from '../../runtime/http/local-user.ts';
+import { checkReader, generateReaderToken } from '../../runtime/http/local-user.ts';
 import { INSPECTOR_HEADER, NODE_HEADER } from '../../runtime/inspector-client.ts';
 import { CLIENT_PATH, GREETING, HEARTBEAT } from '../../xstate-tools/inspector-client/messages.ts';
 import { STATELY_PATH } from '../model/inspector-paths.ts';
@@ -99,6 +99,7 @@ export class InspectorServer {
   readonly #viewers = new Map<WebSocket, Viewer>();
   /** Clients that have not responded to the last ping. */
   readonly #awaitingPong = new WeakSet<WebSocket>();
+  #token: string | undefined;
   #lastViewerId = 0;
   #lastApplicationId = 0;
   /**
@@ -158,8 +159,14 @@ export class InspectorServer {
   async listen(port: number): Promise<number> {
     this.#server.listen(port, '127.0.0.1');
     await once(this.#server, 'listening');
+    this.#token = generateReaderToken();
     this.#pingTimer = setInterval(() => this.#pingClients(), PING_INTERVAL_MS);
     return (this.#server.address() as AddressInfo).port;
+  }
+
+  /** The token that a viewer must present, if this system needs one. */
+  get token(): string | undefined {
+    return this.#token;
   }
 
   /** Registers the live feed of a node, given as `DISTRICT/NODE`. */
@@ -192,10 +199,18 @@ export class InspectorServer {
     const isLocalPage =
       this.#acceptsApplications && node === undefined && isOtherLocalPage(request);
     const isClient = node === undefined && request.url === CLIENT_PATH;
-    const isViewer = node === undefined && !isLocalPage && !isClient;
+    const mayBeViewer = node === undefined && !isLocalPage && !isClient;
+    const readerRefusal = mayBeViewer ? checkReader(request, this.#token) : undefined;
+    // A program that uses `@statelyai/inspect` needs no right to read in order to send.
+    const mayOnlySend =
+      readerRefusal !== undefined &&
+      this.#acceptsApplications &&
+      request.url === '/' &&
+      request.headers.origin === undefined;
+    const isViewer = mayBeViewer && !mayOnlySend;
     const isFull = isViewer ? this.#viewers.size >= VIEWERS_MAX : this.#nodes.size >= NODES_MAX;
     const originRefusal = isLocalPage ? undefined : checkRequestOrigin(request);
-    const userRefusal = isViewer ? checkLocalUser(request.socket) : undefined;
+    const userRefusal = isViewer ? readerRefusal : undefined;
     const isUnwanted = isClient && !this.#acceptsApplications;
     const refusal = isUnwanted
       ? `a program uses greenwave/inspect; ${ACCEPT_HINT}`

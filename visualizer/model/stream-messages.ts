@@ -65,3 +65,7 @@ export interface ActionRequest {
   readonly token: string;
   readonly action: Action;
 }
+
+/** Returns the address of a stream of the page's server, with the token that a reader may need. */
+export const formatStreamUrl = (host: string, path: string, token: string | undefined): string =>
+  `ws://${host}${path}${token === undefined ? '' : `?${new URLSearchParams({ token })}`}`;

@@ -1,16 +1,20 @@
 /** Joins the inspector server and its page to the live feeds of this host, and to users' programs. */
+import { withToken } from '../../runtime/http/local-user.ts';
 import { inspectLocalNodes, type Selection } from '../inspector/local-nodes.ts';
 import { InspectorServer, type ServerOptions } from '../inspector/server.ts';
 import { ACTORS_PATH } from '../model/actor-log.ts';
 import { STATECHARTS_PATH } from '../model/inspector-paths.ts';
-import { STREAM_PATH } from '../model/stream-messages.ts';
+import { formatStreamUrl, STREAM_PATH } from '../model/stream-messages.ts';
 import { ActorStream } from './actor-stream.ts';
 import { LocalMachines } from './local-machines.ts';
 import { createPageRoutes, type Stream } from './page-server.ts';
 
 export interface InspectorAddresses {
   readonly page: string;
+  /** The address for senders. */
   readonly stream: string;
+  /** The address for receivers. */
+  readonly receiver: string;
   /** Undefined in an installation without the web UI. */
   readonly statecharts: string | undefined;
 }
@@ -44,10 +48,12 @@ export const startLocalInspector = async (
     onOpen: (greeting, path) => machines.openFeed(greeting, path),
     onSkipped: (node) => options.onEvent({ kind: 'nodeSkipped', node }),
   });
+  const { token } = server;
   return {
-    page: `http://${host}`,
+    page: withToken(`http://${host}`, token),
+    receiver: formatStreamUrl(host, token === undefined ? '' : '/', token),
     stream: `ws://${host}`,
-    statecharts: statecharts && `http://${host}${STATECHARTS_PATH}`,
+    statecharts: statecharts && withToken(`http://${host}${STATECHARTS_PATH}`, token),
     close: () => {
       feeds.close();
       for (const stream of streams.values()) stream.close();

@@ -3,11 +3,10 @@
  *
  * Any website can make a browser send requests to 127.0.0.1. The server therefore checks the Host
  * and Origin headers, accepts only small messages with a fixed schema, and requires a token for
- * each action. The token is in the URL fragment, which browsers never send to a server. The content
+ * each action. The token is in the URL fragment, which browsers never send by themselves. The content
  * security policy allows only the web UI's own scripts.
  */
 
-import { randomBytes } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { extname, join, relative, sep } from 'node:path';
@@ -22,7 +21,7 @@ import {
   sendRejection,
   startLocalServer,
 } from '../../runtime/http/local-http.ts';
-import { checkLocalUser } from '../../runtime/http/local-user.ts';
+import { checkReader, generateReaderToken, withToken } from '../../runtime/http/local-user.ts';
 import { CLIENT_MESSAGE_BYTES_MAX, STREAM_PATH } from '../model/stream-messages.ts';
 
 const HOST = '127.0.0.1';
@@ -41,9 +40,6 @@ export interface PageServer {
   readonly url: string;
   close(): void;
 }
-
-/** Generates the secret token that authorises actions during one run. */
-export const generateToken = (): string => randomBytes(18).toString('base64url');
 
 /** Handler for additional routes. Responds and returns true if it handles the path. */
 export type RouteHandler = (path: string, response: ServerResponse) => boolean;
@@ -68,7 +64,7 @@ interface ServeOptions {
  */
 export const servePage = async (
   stream: Stream,
-  { port, token, beside, index }: ServeOptions,
+  { port, beside, index, ...options }: ServeOptions,
 ): Promise<PageServer> => {
   const routes = createPageRoutes(new Map([[STREAM_PATH, stream]]), '/', index);
   if (!routes) throw new OperatorError('the web UI has not been built: run npm run build:page');
@@ -87,6 +83,7 @@ export const servePage = async (
       `cannot serve the web UI: ${reason}; specify another port with --page-port`,
     );
   }
+  const token = options.token ?? generateReaderToken();
   const hosts = [`${HOST}:${http.port}`, `localhost:${http.port}`];
   http.server.on('request', (request, response) => {
     const rejection = checkRequest(request, hosts);
@@ -96,14 +93,13 @@ export const servePage = async (
   });
   http.server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
     socket.on('error', () => socket.destroy());
-    const refusal = checkUpgrade(request, hosts) ?? checkLocalUser(request.socket);
+    const refusal = checkUpgrade(request, hosts) ?? checkReader(request, token);
     if (refusal !== undefined) rejectUpgrade(socket, refusal);
     else if (!routes.upgrade(request, socket, head))
       rejectUpgrade(socket, `the stream is at ${STREAM_PATH}`);
   });
-  const hash = token === undefined ? '' : `#token=${token}`;
   return {
-    url: `http://${hosts[0]}/${hash}`,
+    url: withToken(`http://${hosts[0]}/`, token),
     close: () => {
       stream.close();
       http.close();
@@ -193,7 +189,7 @@ export const createPageRoutes = (
       return true;
     },
     upgrade: (request, socket, head) => {
-      const stream = streams.get(request.url ?? '');
+      const stream = streams.get(pathOf(request));
       if (!stream) return false;
       sockets.handleUpgrade(request, socket, head, (client) => stream.join(client));
       return true;

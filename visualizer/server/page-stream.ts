@@ -7,7 +7,7 @@
  * Rejected alternatives: a port on each node, which every node would have to secure; and enabling
  * the journals only when a client connects, which would omit all earlier history.
  */
-import { timingSafeEqual } from 'node:crypto';
+
 import { setImmediate } from 'node:timers/promises';
 import type { RawData, WebSocket } from 'ws';
 import type { District } from '../../protocol/district/resolved-district.ts';
@@ -15,6 +15,7 @@ import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { parseValidJson } from '../../protocol/json.ts';
 import { Type } from '../../protocol/schema.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
+import { isValidToken } from '../../runtime/http/local-user.ts';
 import { CLOSE_POLICY_VIOLATION, WebSocketClients } from '../../runtime/http/websocket-clients.ts';
 import { feedSocket } from '../../runtime/live-feed/feed-address.ts';
 import { type Action, type ActionKind, actionSchema } from '../model/actions.ts';
@@ -247,8 +248,3 @@ const batchLines = (kind: 'backlog' | 'lines', lines: readonly JournalLine[]): S
     kind,
     lines: lines.slice(k * BATCH_LINES, (k + 1) * BATCH_LINES),
   }));
-
-const isValidToken = (candidate: string, token: string): boolean => {
-  const [a, b] = [Buffer.from(candidate), Buffer.from(token)];
-  return a.length === b.length && timingSafeEqual(a, b);
-};

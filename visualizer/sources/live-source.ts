@@ -4,10 +4,16 @@
  * data. The snapshot is passed on only with all retained lines, because a part of them would show
  * the past as the present.
  */
+
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { Action, ActionKind } from '../model/actions.ts';
 import type { JournalSnapshot } from '../model/snapshot.ts';
-import { type ClientMessage, type ServerMessage, STREAM_PATH } from '../model/stream-messages.ts';
+import {
+  type ClientMessage,
+  formatStreamUrl,
+  type ServerMessage,
+  STREAM_PATH,
+} from '../model/stream-messages.ts';
 import type { Source, SourceListener } from './source.ts';
 
 /** Delay before reconnecting after the connection is lost. */
@@ -58,7 +64,7 @@ export class LiveSource implements Source {
 
   open(listener: SourceListener): void {
     listener.onConnectionState({ state: 'connecting' });
-    const socket = new WebSocket(`ws://${this.#host}${STREAM_PATH}`);
+    const socket = new WebSocket(formatStreamUrl(this.#host, STREAM_PATH, this.#token));
     this.#socket = socket;
     socket.addEventListener('message', ({ data }) =>
       this.#onMessage(JSON.parse(String(data)) as ServerMessage, listener),

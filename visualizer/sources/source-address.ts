@@ -3,8 +3,9 @@
  * meta tag that the server sets when it streams a live district.
  */
 
+import { loadToken } from './access-token.ts';
 import { LiveSource } from './live-source.ts';
-import { readFragment, writeFragment, writeQuery } from './page-address.ts';
+import { writeQuery } from './page-address.ts';
 import { parseSimulationQuery } from './simulation-link.ts';
 import type { SimulationSpec } from './simulation-messages.ts';
 import { SimulationSource } from './simulation-source.ts';
@@ -13,9 +14,6 @@ import type { Source } from './source.ts';
 export type SourceAddress =
   | { readonly kind: 'city'; readonly plan: SimulationSpec }
   | { readonly kind: 'live'; readonly host: string; readonly token: string | undefined };
-
-/** Key of the access token in `sessionStorage`, which limits the token to this browser tab. */
-const TOKEN_KEY = 'greenwave-token';
 
 export const createSource = (address: SourceAddress): Source =>
   address.kind === 'city'
@@ -47,17 +45,3 @@ export const writeSource = ({ district, file }: { district?: string; file?: stri
 /** True if the web UI's server streams a live district. */
 export const isServedLive = (): boolean =>
   document.querySelector<HTMLMetaElement>('meta[name=greenwave]')?.content === 'live';
-
-/**
- * Returns the access token from the URL fragment or from `sessionStorage`. Browsers never send the
- * fragment to a server, but the token is still removed from the URL so that users do not share it
- * by accident.
- */
-const loadToken = (): string | undefined => {
-  const urlToken = readFragment('token');
-  if (urlToken !== undefined) {
-    sessionStorage.setItem(TOKEN_KEY, urlToken);
-    writeFragment({ token: undefined });
-  }
-  return urlToken ?? sessionStorage.getItem(TOKEN_KEY) ?? undefined;
-};

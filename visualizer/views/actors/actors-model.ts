@@ -1,4 +1,5 @@
 /** The state of the Actors view: the log that the inspector streams, and the displayed step. */
+
 import { batch, computed, type ReadonlySignal, signal } from '@preact/signals';
 import {
   ACTORS_PATH,
@@ -10,6 +11,8 @@ import {
   type Step,
   statusOf,
 } from '../../model/actor-log.ts';
+import { formatStreamUrl } from '../../model/stream-messages.ts';
+import { loadToken } from '../../sources/access-token.ts';
 import { readQuery, writeQuery } from '../../sources/page-address.ts';
 import {
   createSelection,
@@ -120,7 +123,7 @@ export class ActorsModel {
 
   /** Connects to the inspector, and reconnects until `close` is called. */
   open(host: string): void {
-    const socket = new WebSocket(`ws://${host}${ACTORS_PATH}`);
+    const socket = new WebSocket(formatStreamUrl(host, ACTORS_PATH, loadToken()));
     this.#socket = socket;
     const log = new ActorLog();
     let frame = 0;
