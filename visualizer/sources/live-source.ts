@@ -75,7 +75,8 @@ export class LiveSource implements Source {
       this.#pendingRequests.clear();
       if (this.#isClosed) return;
       const description =
-        reason === '' ? `No response from ${this.#host} (close code ${code})` : reason;
+        reason ||
+        `No response from ${this.#host} (close code ${code}); if its command is running, open the address that it printed`;
       listener.onConnectionState({ state: 'lost', reason: description });
       setTimeout(() => this.#isClosed || this.open(listener), RECONNECT_DELAY_MS);
     });
