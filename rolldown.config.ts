@@ -182,8 +182,8 @@ export default defineConfig([
   },
   {
     ...common,
-    // `io-program` runs as a child process, and must be beside the code that starts it.
-    input: ['cli/greenwave.ts', 'runtime/io/io-program.ts'],
+    // The programs run as child processes, and must be beside the code that starts them.
+    input: ['cli/greenwave.ts', 'runtime/io/io-program.ts', 'runtime/io/district-program.ts'],
     plugins: [licences, builtSeparately('cli/program.ts', './program.cjs'), executable],
     output: { dir: 'dist/bin', comments },
   },

@@ -22,6 +22,7 @@ import {
   type SynchroImportOptions,
 } from '../../formats/synchro/import/import-synchro.ts';
 import type { Problem } from '../../protocol/assert.ts';
+import { PART_BYTES_MAX } from '../../protocol/district/check-sizes.ts';
 import {
   DRIVING_SIDES,
   type DrivingSide,
@@ -268,7 +269,7 @@ const importFile = async (
  * district.
  */
 const formatSplitHint = (output: string): string =>
-  `a district can have at most ${INTERSECTIONS_MAX} intersections; split the city with: ` +
+  `a district can have at most ${INTERSECTIONS_MAX} intersections, and plans of ${PART_BYTES_MAX} bytes; split the city with: ` +
   `${formatLocalCommand({ name: 'split', operands: [output === '-' ? 'CITY.json' : output], options: { '-o': 'FOLDER' } })}\n`;
 
 const parseTimes = ({

@@ -1,10 +1,9 @@
 /** Reads the output of `greenwave status --json`, to add the live status to a map. */
 
 import { concernsIntersection, formatAlarm } from '../../protocol/alarm-rows.ts';
-import { decodeText, EncodingError } from '../../protocol/input-text.ts';
 import { type Static, Type } from '../../protocol/schema.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
-import { readInputFile } from '../../runtime/files/file-content.ts';
+import { parseFile } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 
 const text = Type.String();
@@ -73,14 +72,7 @@ export const readIntersectionStatuses = (file: string, district: string) => {
 };
 
 const readStatusFile = (file: string): Static<typeof statusSchema> => {
-  const content = readInputFile(file === '-' ? '/dev/stdin' : file);
-  let value: unknown;
-  try {
-    value = JSON.parse(decodeText(content));
-  } catch (error) {
-    if (error instanceof EncodingError) throw new OperatorError(`${file}: ${error.message}`);
-    value = undefined;
-  }
+  const { value } = parseFile(file === '-' ? '/dev/stdin' : file, 'status');
   if (isStatus.isValid(value)) return value;
   throw new OperatorError(`${file} is not the output of greenwave status --json`);
 };

@@ -5,7 +5,7 @@
 import { basename } from 'node:path';
 import { formatProblemPath } from '../../protocol/assert.ts';
 import { checkCity } from '../../protocol/district/check-city.ts';
-import { checkDistrict } from '../../protocol/district/check-district.ts';
+import { checkDistrict, findOversizedPlans } from '../../protocol/district/check-district.ts';
 import { type DistrictFile, INTERSECTIONS_MAX } from '../../protocol/district/district.ts';
 import { markUnreviewed } from '../../protocol/district/review-mark.ts';
 import { formatLines } from '../../protocol/list-text.ts';
@@ -46,9 +46,9 @@ export interface ImportResult {
 /** Derives the default district name from the name of the imported file. */
 export const defaultDistrictName = (file: string): string => toDistrictName(basename(file));
 
-/** Returns true if a district file has more intersections than one district may contain. */
-export const isCity = ({ intersections }: DistrictFile): boolean =>
-  intersections.length > INTERSECTIONS_MAX;
+/** Returns true if a district file has more intersections, or larger plans, than a district may have. */
+export const isCity = (file: DistrictFile): boolean =>
+  file.intersections.length > INTERSECTIONS_MAX || findOversizedPlans(file).length > 0;
 
 export const toImportWarning = ({ place, message, code }: Warning): ImportWarning => ({
   location: place,

@@ -4,7 +4,7 @@
  */
 
 import { existsSync } from 'node:fs';
-import { JSON_BYTES_MAX } from '../../runtime/files/json-text.ts';
+import { JSON_BYTES_MAX } from '../../protocol/district/file-limits.ts';
 import { FLEET_MARKERS, Fleet } from './fleet.ts';
 import { isEnabled, optionOf, readSumoConfig, type SumoConfig } from './io/config.ts';
 import { DEVICE_MARKERS, isDeviceParameter } from './io/device-parameters.ts';
@@ -226,7 +226,7 @@ const assertOptionsInScope = (scope: FileScope, values: SumoConfig['values']): v
 };
 
 /** Maximum include depth, which stops circular includes. */
-const INCLUDE_DEPTH_MAX = 16;
+export const INCLUDE_DEPTH_MAX = 16;
 
 /**
  * One section of a SUMO additional file: the signal programs before an `<include>` element, and the

@@ -3,7 +3,13 @@
  * node id *and* its store id, so a node that has lost its disk is a different voter.
  */
 
-import { GROUPS_MAX, idSchema, intersectionSchema, linkSchema } from '../district/district.ts';
+import {
+  GROUPS_MAX,
+  INTERSECTION_LINKS_MAX,
+  idSchema,
+  intersectionSchema,
+  linkSchema,
+} from '../district/district.ts';
 import { describeCycle, planSchema } from '../district/plan.ts';
 import { timetableSchema } from '../district/plan-timetable.ts';
 import { timingSchema } from '../district/timing.ts';
@@ -137,7 +143,7 @@ export const mergedMemberSchema = Type.Object({
   node: nameSchema,
   store: nameSchema,
   serves: idSchema,
-  links: Type.Array(linkSchema, { maxItems: 64 }),
+  links: Type.Array(linkSchema, { maxItems: INTERSECTION_LINKS_MAX }),
   features: Type.Optional(featuresSchema),
 });
 export type MergedMember = Static<typeof mergedMemberSchema>;

@@ -10,6 +10,7 @@ import { HOLIDAY, hoursConflict } from './calendar.ts';
 import { checkIntersection, checkPlan, type Path, type Report } from './check-intersection.ts';
 import { reportNumbers } from './check-numbers.ts';
 import { reportTimetable } from './check-schedule.ts';
+import { describeOversize, reportDescriptionSizes } from './check-sizes.ts';
 import {
   type DistrictFile,
   districtSchema,
@@ -59,8 +60,20 @@ export const checkDistrict = (
     return { problems: [{ path: ['intersections'], message }] };
   }
   const problems = findDistrictProblems(value, districtValidator);
-  return problems.length > 0 ? { problems } : { district: withDefaults(value as DistrictFile) };
+  if (problems.length > 0) return { problems };
+  const district = withDefaults(value as DistrictFile);
+  const oversized = findOversizedPlans(district);
+  return oversized.length > 0 ? { problems: oversized } : { district };
 };
+
+/** A city may have larger plans than a district, because each district gets only its part. */
+export const findOversizedPlans = ({
+  plans = [],
+}: Pick<District | DistrictFile, 'plans'>): Problem[] =>
+  plans.flatMap((plan, k) => {
+    const message = describeOversize(plan, `split the district: ${SPLIT_COMMAND}`);
+    return message ? [{ path: ['plans', k], message }] : [];
+  });
 
 /**
  * Returns all validation errors of a district file, or of a file whose schema extends the district
@@ -90,11 +103,14 @@ export const findDistrictProblems = (
     const message = checkTimeZone(file.timeZone);
     if (message) report(['timeZone'], message);
   }
+  const oversize = describeOversize(file.timetable, 'remove some entries');
+  if (oversize) report(['timetable'], oversize);
   const wellTyped = file.intersections.map((_, k) => isWellTyped('intersections', k));
   reportIntersections(file.intersections, wellTyped, report);
   if (wellTyped.every(Boolean)) {
     if (isWellTyped('links')) reportLinks(file, report);
     if (isWellTyped('borders')) reportBorders(file, report);
+    if (isWellTyped('links') && isWellTyped('borders')) reportDescriptionSizes(file, report);
     if (isWellTyped('plans')) reportPlans(file, report);
     if (isWellTyped('plans') && isWellTyped('timetable')) reportTimetable(file, report);
     reportNumbers({ ...file, plans: isWellTyped('plans') ? (file.plans ?? []) : [] }, report);

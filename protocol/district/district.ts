@@ -31,6 +31,7 @@ export const STAGES_MAX = 32;
 const PAIRS_MAX = GROUPS_MAX * GROUPS_MAX;
 export const PROGRAMS_MAX = 64;
 export const LINKS_MAX = 10_000;
+export const INTERSECTION_LINKS_MAX = 64;
 export const PLANS_MAX = 100;
 /** Maximum number of movements per signal group. */
 export const MOVEMENTS_MAX = 200;

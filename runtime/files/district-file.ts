@@ -3,12 +3,13 @@
  * anything is started.
  */
 
-import { readFileSync, statSync } from 'node:fs';
-import { checkDistrict, SPLIT_COMMAND } from '../../protocol/district/check-district.ts';
+import { checkDistrict } from '../../protocol/district/check-district.ts';
+import { JSON_LIMITS, type JsonKind } from '../../protocol/district/file-limits.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { warnOfTimeZone } from './district-warnings.ts';
+import { readFileUpTo } from './file-content.ts';
 import { resolvePackagePath } from './installation.ts';
-import { JSON_BYTES_MAX, type ParsedFile, parseBytes } from './json-text.ts';
+import { createSizeError, type ParsedFile, parseBytes } from './json-text.ts';
 import { OperatorError } from './operator-error.ts';
 import { formatReadError } from './system-errors.ts';
 
@@ -20,29 +21,17 @@ export const unreadableFileError = (file: string, error: unknown): OperatorError
   new OperatorError(formatReadError(file, error));
 
 /**
- * Maximum size of a city file. It is twice the size of a file with 20,000 intersections, and
- * matches the maximum string length in Node.js.
- */
-const CITY_BYTES_MAX = 512 * 1024 * 1024 - 32;
-
-/**
  * Reads a JSON file. Throws an `OperatorError` with the position of the first syntax error.
  * Comments and trailing commas are accepted, because editors allow them in configuration files.
  */
-export const parseFile = (file: string, kind: string): ParsedFile => {
-  let bytes: Uint8Array;
+export const parseFile = (file: string, kind: JsonKind): ParsedFile => {
+  let bytes: Uint8Array | undefined;
   try {
-    const { size } = statSync(file);
-    if (size > (kind === 'city' ? CITY_BYTES_MAX : JSON_BYTES_MAX)) {
-      const remedy =
-        kind === 'district' ? `; if it describes a city, split it first: ${SPLIT_COMMAND}` : '';
-      throw new OperatorError(`${file} is too large for a ${kind} file (${size} bytes)${remedy}`);
-    }
-    bytes = readFileSync(file);
+    bytes = readFileUpTo(file, JSON_LIMITS[kind].bytes);
   } catch (error) {
-    if (error instanceof OperatorError) throw error;
     throw unreadableFileError(file, error);
   }
+  if (!bytes) throw createSizeError(file, kind);
   return parseBytes(file, bytes, kind);
 };
 

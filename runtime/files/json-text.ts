@@ -2,15 +2,21 @@
  * Parses the bytes of a JSON file, and finds the line and column of each problem. It does not use
  * the file system, so that the web UI reports the same problems as the commands.
  */
-import {
-  findNodeAtLocation,
-  type Node,
-  type ParseError,
-  parseTree,
-  printParseErrorCode,
-} from 'jsonc-parser';
+
+import { type ParseError, printParseErrorCode } from 'jsonc-parser';
 import { formatProblemPath, type Problem } from '../../protocol/assert.ts';
+import { SPLIT_COMMAND } from '../../protocol/district/check-district.ts';
+import {
+  JSON_ENTRIES_MAX,
+  JSON_LEVELS_MAX,
+  JSON_LIMITS,
+  type JsonKind,
+  MEGABYTE,
+} from '../../protocol/district/file-limits.ts';
 import { decodeText, EncodingError } from '../../protocol/input-text.ts';
+import { tryParseJson } from '../../protocol/json.ts';
+import { type Excess, type Outline, outlineJson } from './json-outline.ts';
+import { findSyntaxError, locatePaths, type Position, positionAt } from './json-positions.ts';
 import { OperatorError } from './operator-error.ts';
 import { describeRepeatedKeys } from './repeated-keys.ts';
 
@@ -19,7 +25,7 @@ export interface ParsedFile {
   readonly value: unknown;
   /** Formats each problem with its line and column in the file. */
   readonly list: (problems: readonly Problem[]) => string[];
-  /** Returns the position of each problem, or no positions if the file is too large to index. */
+  /** Returns the position of each problem. */
   readonly locate: (problems: readonly Problem[]) => Position[];
 }
 
@@ -38,45 +44,30 @@ export class RepeatedKeyError extends OperatorError {
   }
 }
 
-/** A position in a text. Lines and columns start at 1. */
-export interface Position {
-  readonly line: number;
-  readonly column: number;
-}
-
-/** Maximum file size: three times the size of a district file with 1,000 intersections. */
-export const JSON_BYTES_MAX = 64 * 1024 * 1024;
-
 /**
  * Parses JSON, which may have comments and trailing commas. Throws an `OperatorError` with the
- * position of the first syntax error, or a `RepeatedKeyError`.
+ * position of the first syntax error or exceeded limit, or a `RepeatedKeyError`.
  */
-export const parseBytes = (file: string, bytes: Uint8Array, kind: string): ParsedFile => {
+export const parseBytes = (file: string, bytes: Uint8Array, kind: JsonKind): ParsedFile => {
   const text = decodeFileText(file, bytes);
-  // Try `JSON.parse` first: a syntax tree with positions takes ten times the time and memory.
-  const plain = parseStrictJson(text);
-  const isLarge = text.length > JSON_BYTES_MAX;
-  if (isLarge && !('value' in plain)) {
-    throw new OperatorError(`${file} is not valid JSON: ${plain.error}`);
-  }
-  const tree = 'value' in plain ? undefined : parseValidTree(file, text, kind);
+  const { strictText, keyCount } = outlineWithinLimits(file, text, kind);
+  const value = tryParseJson(strictText);
+  if (value === undefined) throw createSyntaxError(file, text, kind);
   const locate = (problems: readonly Problem[]): Position[] => {
-    if (isLarge || problems.length === 0) return [];
-    const root = tree ?? parseValidTree(file, text, kind);
-    const lines = indexLines(text);
-    return problems.map(({ path }) => lines.positionOf(findNearestNode(root, path).offset));
+    const paths = problems.map(({ path }) => path);
+    return paths.length === 0 ? [] : locatePaths(text, paths);
   };
   const parsed: ParsedFile = {
-    value: 'value' in plain ? plain.value : tree && nodeToValue(tree),
+    value,
     locate,
     list: (problems) => {
-      const places = locate(problems).map((position) => `${formatPosition(file, position)} `);
+      const places = locate(problems).map((position) => formatPosition(file, position));
       return problems.map(
-        ({ path, message }, k) => `  ${places[k] ?? ''}${formatProblemPath(path)}: ${message}`,
+        ({ path, message }, k) => `  ${places[k]} ${formatProblemPath(path)}: ${message}`,
       );
     },
   };
-  const repeats = describeRepeatedKeys(file, text, tree ? undefined : parsed.value);
+  const repeats = describeRepeatedKeys(file, text, { value, keyCount });
   if (repeats !== undefined) throw new RepeatedKeyError(repeats, parsed);
   return parsed;
 };
@@ -84,35 +75,52 @@ export const parseBytes = (file: string, bytes: Uint8Array, kind: string): Parse
 const formatPosition = (file: string, { line, column }: Position): string =>
   `${file}:${line}:${column}`;
 
-/**
- * Parses strict JSON, without comments or trailing commas. Returns the value or an error message.
- */
-const parseStrictJson = (
-  text: string,
-): { readonly value: unknown } | { readonly error: string } => {
-  try {
-    return { value: JSON.parse(text) };
-  } catch (error) {
-    return { error: (error as Error).message };
+const remedyOf = (kind: JsonKind): string =>
+  kind === 'district'
+    ? `if it describes a city, split it first: ${SPLIT_COMMAND}`
+    : 'check that this is the right file';
+
+/** Creates the error for a file that exceeds the size limit of its kind. */
+export const createSizeError = (file: string, kind: JsonKind): OperatorError => {
+  const megabytes = Math.round(JSON_LIMITS[kind].bytes / MEGABYTE);
+  return new OperatorError(
+    `${file} is too large for a ${kind} file, whose limit is ${megabytes} MB; ${remedyOf(kind)}`,
+  );
+};
+
+const outlineWithinLimits = (file: string, text: string, kind: JsonKind): Outline => {
+  const { values, intersections: countMax = JSON_ENTRIES_MAX } = JSON_LIMITS[kind];
+  const fail = (offset: number, message: string): never => {
+    if (IMPORTED_EXTENSION.test(file)) throw createSyntaxError(file, text, kind);
+    throw new OperatorError(`${formatPosition(file, positionAt(text, offset))} ${message}`);
+  };
+  const outline = outlineJson(text, values);
+  if ('exceeded' in outline) {
+    const limits: Record<Excess['exceeded'], string> = {
+      levels: `${JSON_LEVELS_MAX} levels of nesting; check that this is the right file`,
+      entries: `${JSON_ENTRIES_MAX} entries in one list or object; ${remedyOf(kind)}`,
+      values: `${values} values in a ${kind} file; ${remedyOf(kind)}`,
+    };
+    return fail(outline.offset, `exceeds the limit of ${limits[outline.exceeded]}`);
   }
+  const { count = 0, offset = 0 } = outline.intersections ?? {};
+  if (count <= countMax) return outline;
+  const remedy = kind === 'city' ? 'divide the file' : `split the city: ${SPLIT_COMMAND}`;
+  return fail(
+    offset,
+    `intersections: has ${count} entries, but a ${kind} may have at most ${countMax}; ${remedy}`,
+  );
 };
 
 /** Synchro, SUMO and OpenStreetMap files, for which a JSON syntax error would mislead. */
 const IMPORTED_EXTENSION = /\.(csv|osm|sumocfg|xml)$/i;
 
-/** Parses the text into a syntax tree. Throws an `OperatorError` for the first syntax error. */
-const parseValidTree = (file: string, text: string, kind: string): Node => {
-  const errors: ParseError[] = [];
-  const tree = parseSyntaxTree(file, text, errors);
-  if (errors.length === 0 && tree) return tree;
-  const [first] = errors;
-  if (text.trim() === '' || !first)
-    throw new OperatorError(`${file} is not a ${kind} file: it is empty`);
-  if (IMPORTED_EXTENSION.test(file)) {
-    throw new OperatorError(`${file} is not a ${kind} file, which is JSON`);
-  }
-  const position = formatPosition(file, indexLines(text).positionOf(first.offset));
-  throw new OperatorError(`${position} is not valid JSON: ${describeSyntaxError(first, text)}`);
+const createSyntaxError = (file: string, text: string, kind: JsonKind): OperatorError => {
+  if (text.trim() === '') return new OperatorError(`${file} is not a ${kind} file: it is empty`);
+  const first = IMPORTED_EXTENSION.test(file) ? undefined : findSyntaxError(text);
+  if (!first) return new OperatorError(`${file} is not a ${kind} file, which is JSON`);
+  const position = formatPosition(file, positionAt(text, first.offset));
+  return new OperatorError(`${position} is not valid JSON: ${describeSyntaxError(first, text)}`);
 };
 
 const decodeFileText = (file: string, bytes: Uint8Array): string => {
@@ -124,19 +132,6 @@ const decodeFileText = (file: string, bytes: Uint8Array): string => {
     const cause = isGzip ? 'the file is compressed with gzip; decompress it first' : error.message;
     throw new OperatorError(`${file}: ${cause}`);
   }
-};
-
-/**
- * Converts a syntax tree node to its value. The parser's own `getNodeValue` is not used, because it
- * allows prototype pollution through a `__proto__` key.
- */
-const nodeToValue = ({ type, children = [], value }: Node): unknown => {
-  if (type === 'array') return children.map(nodeToValue);
-  if (type !== 'object') return value;
-  const entries = children.flatMap(({ children: [key, content] = [] }) =>
-    key && content ? [[key.value, nodeToValue(content)] as const] : [],
-  );
-  return Object.fromEntries(entries);
 };
 
 /** Messages for missing tokens, keyed by the parser's error code. */
@@ -186,38 +181,4 @@ const describeSyntaxError = ({ error, offset }: ParseError, text: string): strin
   const next = text.slice(offset).trimStart()[0];
   if (next === undefined) return `${missingToken} before the end of the file`;
   return /[[\]{}:,]/.test(next) ? `${missingToken} before "${next}"` : missingToken;
-};
-
-/**
- * Runs the parser. It is recursive, so very deep nesting overflows the stack, which is reported as
- * an `OperatorError`.
- */
-const parseSyntaxTree = (file: string, text: string, errors: ParseError[]): Node | undefined => {
-  try {
-    return parseTree(text, errors, { allowTrailingComma: true });
-  } catch (error) {
-    if (error instanceof RangeError) throw new OperatorError(`${file} is nested too deeply`);
-    throw error;
-  }
-};
-
-/** Returns the syntax tree node at `path`, or its closest ancestor that exists in the file. */
-const findNearestNode = (tree: Node, path: readonly (string | number)[]): Node => {
-  for (let length = path.length; length > 0; length--) {
-    const found = findNodeAtLocation(tree, path.slice(0, length));
-    if (found)
-      return found.parent?.type === 'property' && length === path.length ? found.parent : found;
-  }
-  return tree;
-};
-
-const indexLines = (text: string) => {
-  const breaks = text.matchAll(/\r\n|\r|\n/g);
-  const starts = [0, ...[...breaks].map(({ index, 0: { length } }) => index + length)];
-  return {
-    positionOf: (offset: number): Position => {
-      const line = starts.findLastIndex((start) => start <= offset);
-      return { line: line + 1, column: offset - (starts[line] ?? 0) + 1 };
-    },
-  };
 };

@@ -23,35 +23,28 @@ interface Property {
  * no values, which may be secrets.
  *
  * @param text - Valid JSON, which may have comments and trailing commas.
- * @param value - The result of `JSON.parse`, if the text is strict JSON. It speeds up the search.
+ * @param parsed - The value of the text, and the number of keys in it. They speed up the search.
  */
 export const describeRepeatedKeys = (
   file: string,
   text: string,
-  value?: unknown,
+  parsed?: { readonly value: unknown; readonly keyCount: number },
 ): string | undefined => {
-  try {
-    if (value !== undefined && hasAllKeys(text, value)) return undefined;
-    const lines = findRepeats(text).map(
-      ([first, { key, line, column }]) =>
-        `${file}:${line}:${column} repeats the key ${JSON.stringify(key.slice(0, KEY_CHARS_MAX))} ` +
-        `of line ${first.line} with a different value; merge the two, or remove one`,
-    );
-    return lines.length === 0 ? undefined : lines.join('\n');
-  } catch (error) {
-    // Both searches are recursive.
-    if (error instanceof RangeError) return `${file} is nested too deeply`;
-    throw error;
-  }
+  // Counting is much faster than tokenising a large file.
+  if (parsed && countKeys(parsed.value) === parsed.keyCount) return undefined;
+  const lines = findRepeats(text).map(
+    ([first, { key, line, column }]) =>
+      `${file}:${line}:${column} repeats the key ${JSON.stringify(key.slice(0, KEY_CHARS_MAX))} ` +
+      `of line ${first.line} with a different value; merge the two, or remove one`,
+  );
+  return lines.length === 0 ? undefined : lines.join('\n');
 };
 
-/** A dropped key takes its colon with it. Counting is much faster than tokenising a large file. */
-const hasAllKeys = (text: string, value: unknown): boolean =>
-  !/\\u003a/i.test(text) && countColons(text) === countColons(JSON.stringify(value));
-
-const countColons = (text: string): number => {
-  let count = 0;
-  for (let k = text.indexOf(':'); k >= 0; k = text.indexOf(':', k + 1)) count += 1;
+const countKeys = (value: unknown): number => {
+  if (value === null || typeof value !== 'object') return 0;
+  const children: unknown[] = Array.isArray(value) ? value : Object.values(value);
+  let count = children === value ? 0 : children.length;
+  for (const child of children) count += countKeys(child);
   return count;
 };
 

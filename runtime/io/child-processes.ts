@@ -78,3 +78,9 @@ export const quoteForShell = (word: string): string => {
   if (/^(?!@)[\w.:=/\\+@-]+$/.test(word)) return word;
   return `"${word.replace(/\\+(?="|$)/g, '$&$&').replaceAll('"', '""')}"`;
 };
+
+/**
+ * For a helper process that opens no network connections. Loading extra CA certificates would
+ * dominate its startup time.
+ */
+export const LEAN_CHILD_ENV = { NODE_OPTIONS: '', NODE_EXTRA_CA_CERTS: '' };

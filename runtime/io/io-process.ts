@@ -15,7 +15,7 @@ import { existsSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { WITHOUT_CTRL_C } from './child-processes.ts';
+import { LEAN_CHILD_ENV, WITHOUT_CTRL_C } from './child-processes.ts';
 import type { DiskJob } from './disk-job.ts';
 
 /** Delay before restarting an I/O process that has exited. */
@@ -115,9 +115,7 @@ export class IoProcess {
       // `overlapped` is a pipe. On Windows, a pending read would block writes to an ordinary one.
       stdio: ['pipe', this.output, this.output, 'pipe', 'overlapped'],
       ...WITHOUT_CTRL_C,
-      // Do not load extra CA certificates: the I/O process opens no network connections, and
-      // loading them would dominate its startup time.
-      env: { ...process.env, NODE_OPTIONS: '', NODE_EXTRA_CA_CERTS: '', UV_THREADPOOL_SIZE: '5' },
+      env: { ...process.env, ...LEAN_CHILD_ENV, UV_THREADPOOL_SIZE: '5' },
     });
     this.#child = child;
     child.unref();

@@ -6,14 +6,16 @@
  * is rejected, and new files are accessible to their owner only.
  */
 
-import { closeSync, fstatSync, openSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { closeSync, fstatSync, openSync, realpathSync, statSync } from 'node:fs';
 import { isatty } from 'node:tty';
 import { createPrivateFileSync, replacePrivateFilesSync } from '../../cabinet/host/durable-file.ts';
 import type { Problem } from '../../protocol/assert.ts';
 import { formatSchemaError } from '../../protocol/district/check-district.ts';
+import { JSON_LIMITS } from '../../protocol/district/file-limits.ts';
 import type { SchemaCheck } from '../../protocol/schema-check.ts';
 import { problemsError, unreadableFileError } from '../files/district-file.ts';
-import { parseBytes } from '../files/json-text.ts';
+import { readDescriptorUpTo } from '../files/file-content.ts';
+import { createSizeError, parseBytes } from '../files/json-text.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { formatWriteError } from '../files/system-errors.ts';
 import type { FileReadResult } from '../io/disk.ts';
@@ -31,8 +33,7 @@ import {
   keyFileCheck,
 } from './shared/shared-key-file.ts';
 
-/** Maximum size of a key file, enough for the records of 2,000 holders. */
-export const KEY_FILE_BYTES_MAX = 1_048_576;
+export const KEY_FILE_BYTES_MAX = JSON_LIMITS.key.bytes;
 const GROUP_AND_OTHER_BITS = 0o077;
 
 export type AnyKeyFile = KeyFile | HolderFile;
@@ -105,10 +106,10 @@ const readDescriptor = (fd: number, file: string): Uint8Array => {
       throw new OperatorError(
         '--key-file - reads the key from standard input, which is a terminal: add < FILE',
       );
-    return readFileSync(0);
-  }
-  assertKeyFile(file, { isFile, mode: stat.mode, size: stat.size });
-  return readFileSync(fd);
+  } else assertKeyFile(file, { isFile, mode: stat.mode, size: stat.size });
+  const bytes = readDescriptorUpTo(fd, KEY_FILE_BYTES_MAX);
+  if (!bytes) throw createSizeError(file, 'key');
+  return bytes;
 };
 
 /**
@@ -127,9 +128,7 @@ const assertKeyFile = (
         'new keys if anyone else may have read it',
     );
   }
-  if (size > KEY_FILE_BYTES_MAX) {
-    throw new OperatorError(`${file} is too large for a key file (${size} bytes)`);
-  }
+  if (size > KEY_FILE_BYTES_MAX) throw createSizeError(file, 'key');
 };
 
 const listSchemaProblems = ({ errors }: SchemaCheck, value: unknown): Problem[] =>

@@ -116,7 +116,7 @@ test('a path that is not a readable file, or a file that is too large, is reject
   expect(refusal(folder)).toMatch(/is a directory, not a file$/);
   const long = district({});
   truncateSync(long, 65 * 1024 * 1024);
-  expect(refusal(long)).toMatch(/is too large for a district file \(68157440 bytes\)/);
+  expect(refusal(long)).toMatch(/is too large for a district file, whose limit is 64 MB/);
   mkdirSync(join(folder, 'ring'));
   symlinkSync(join(folder, 'ring', 'a'), join(folder, 'ring', 'a'));
   expect(refusal(join(folder, 'ring', 'a'))).toMatch(

@@ -99,6 +99,8 @@ test('the package contains the runtime files, but no tests, benchmarks or source
     'dist/bin/greenwave.js',
     'dist/bin/io-program.js',
     'dist/runtime/io/io-program.js',
+    'dist/bin/district-program.js',
+    'dist/runtime/io/district-program.js',
     'dist/page/index.html',
     'dist/page/centre.html',
     'protocol/schema/district.json',

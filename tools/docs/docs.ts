@@ -51,6 +51,7 @@ import {
   journalFields,
   journalKinds,
 } from './journal-pages.ts';
+import { fileLimits } from './limit-table.ts';
 import { formatMermaid } from './mermaid.ts';
 import { metrics } from './metric-page.ts';
 import { rsmpAlarms, rsmpCharts, rsmpCommands, rsmpStatuses } from './rsmp-pages.ts';
@@ -223,6 +224,7 @@ const SECTION_GENERATORS: Readonly<Record<string, () => string>> = {
   factTables,
   journalCommands,
   metrics,
+  fileLimits,
   alarmKinds,
   alarmCodes,
   rsmpStatuses,
@@ -244,6 +246,7 @@ export const GENERATED_FILES: readonly string[] = [
   'docs/reference/protocol.md',
   'docs/reference/journal.md',
   'docs/reference/machines.md',
+  'docs/reference/limits.md',
   'test/README.md',
   'test/generated/mutants.md',
   'docs/reference/commands.md',

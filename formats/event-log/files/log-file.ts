@@ -16,7 +16,7 @@ import { LogError } from '../log-error.ts';
  */
 const IN_MEMORY_BYTES_MAX = DECOMPRESSED_MEGABYTES_MAX * 1024 ** 2;
 /** A pipe can be read only once, so its content is buffered, up to this size. */
-const PIPE_MEGABYTES_MAX = 1024;
+export const PIPE_MEGABYTES_MAX = 1024;
 const PIPE_BLOCK_BYTES = 4 * 1024 ** 2;
 
 type Note = (text: string) => void;

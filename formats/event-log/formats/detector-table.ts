@@ -49,7 +49,7 @@ const SIZE_LIMIT = {
   kind: 'a detector table',
   remedy: 'check that this is the right file',
 };
-const ROWS_MAX = 1_000_000;
+export const ROWS_MAX = 1_000_000;
 /** Channels are bytes. Larger numbers are database keys, or join the signal's id and the channel. */
 const CHANNEL_MAX = 255;
 const SILENT: Reporter = { note: () => {} };

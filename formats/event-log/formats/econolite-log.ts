@@ -27,7 +27,7 @@ const WRAP_TENTHS = 65_536;
 /** A step back within a file's first hour is one of the clock, such as the end of summer time. */
 const HOUR_TENTHS = 36_000;
 const HEADER_LINES_MAX = 16;
-const SIZE_LIMIT = {
+export const SIZE_LIMIT = {
   megabytes: 64,
   kind: 'an Econolite log',
   remedy: 'use the files as the controller wrote them',

@@ -23,7 +23,7 @@ import { type DateOrder, guessDateOrder } from './timestamp-text.ts';
 
 const DEVICE_ID_LENGTH_MAX = 200;
 /** Maximum number of devices in one log. More of them suggest that the column holds something else. */
-const DEVICES_MAX = 20_000;
+export const DEVICES_MAX = 20_000;
 /**
  * Some programs omit the seconds when they are zero, which affects a small share of the rows. A
  * larger share has lost them.

@@ -15,7 +15,7 @@ import type { LogReader, LogSource } from './log-source.ts';
 import { readLines } from './text-lines.ts';
 
 /** Maximum length of a line. The longest lines hold a snapshot of the whole district. */
-const LINE_LENGTH_MAX = 16_000_000;
+export const LINE_LENGTH_MAX = 16_000_000;
 
 /** True if the start of a text looks like a journal. */
 export const isJournal = (head: string): boolean =>

@@ -11,7 +11,7 @@ export const DEPTH_MAX = 16;
 /** Maximum length of the text before or between rows. It ends the search in other JSON files. */
 export const GAP_LENGTH_MAX = 1_000_000;
 /** Maximum number of different field names. A document may have one for each device. */
-const NAMES_MAX = 50_000;
+export const NAMES_MAX = 50_000;
 const SEGMENT_LENGTH = 1_000_000;
 
 /** A valid JSON text if the document is valid. */

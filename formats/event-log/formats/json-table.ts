@@ -26,7 +26,7 @@ import {
 } from './table.ts';
 import { decodeText, readLines } from './text-lines.ts';
 
-const SIZE_LIMIT = {
+export const SIZE_LIMIT = {
   megabytes: 256,
   kind: 'a JSON document',
   remedy: 'export a shorter period, or export it as CSV or JSON Lines',

@@ -10,7 +10,7 @@ import { decodeText } from './text-lines.ts';
 
 const HEADER = ['TimeStamp', 'EventId', 'Parameter'];
 /** Maximum length of the text before or between events. It ends the search in other XML files. */
-const GAP_LENGTH_MAX = 500_000;
+export const GAP_LENGTH_MAX = 500_000;
 
 export const readMaxtimeTable: TableReader = async function* (source, _, { note }) {
   const parser = sax.parser(true);

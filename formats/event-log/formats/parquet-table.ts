@@ -8,10 +8,10 @@ import { assertSize, BATCH_LENGTH, type LogSource } from './log-source.ts';
 import { findColumns, findMissingColumns, type TableReader } from './table.ts';
 
 /** A row group is decoded in memory. Common writers put at most a million rows into one. */
-const GROUP_ROWS_MAX = 20_000_000;
-const GROUP_MEGABYTES_MAX = 1024;
+export const GROUP_ROWS_MAX = 20_000_000;
+export const GROUP_MEGABYTES_MAX = 1024;
 /** The metadata takes about 100 bytes for each column of each row group. */
-const METADATA_MEGABYTES_MAX = 16;
+export const METADATA_MEGABYTES_MAX = 16;
 
 export const isParquet = (head: Uint8Array): boolean =>
   decodeLatin1(head.subarray(0, 4)) === 'PAR1';

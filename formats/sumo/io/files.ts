@@ -10,7 +10,7 @@ import { SumoError } from './error.ts';
 /** Maximum size of a configuration file, which only lists a few files and options. */
 export const CONFIG_BYTES_MAX = 1024 * 1024;
 /** Maximum decompressed length of a network. A large city has a few hundred million characters. */
-const NETWORK_CHARACTERS_MAX = 4 * 1024 ** 3;
+export const NETWORK_CHARACTERS_MAX = 4 * 1024 ** 3;
 
 /**
  * Reads a configuration file. Throws `SumoError` if it is too large; file system errors propagate.

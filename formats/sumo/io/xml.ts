@@ -12,6 +12,8 @@ export const DEPTH_MAX = 64;
 export const ATTRIBUTES_MAX = 256;
 /** Maximum length of one value, such as the shape of a coastline or the lane list of a junction. */
 export const VALUE_CHARACTERS_MAX = 2 * 1024 ** 2;
+/** Maximum length of the text from one tag or comment to the next. It ends the search in other files. */
+export const GAP_CHARACTERS_MAX = 4 * VALUE_CHARACTERS_MAX;
 /**
  * Raises the buffer limit of the `sax` parser, so that Greenwave's own length limit is reached
  * first. The type definitions of `sax` do not declare this setting.
@@ -115,6 +117,12 @@ export const createXmlReader = (handler: XmlHandler): XmlReader => {
       if (parser.position === 0 && text.startsWith(LFS_POINTER))
         failWithLine('the file is a Git LFS pointer; download its content with git lfs pull');
       parser.write(text);
+      // The parser updates `startTagPosition` at each `<`, but not before the first.
+      if (parser.position - (parser.startTagPosition ?? 0) > GAP_CHARACTERS_MAX) {
+        failWithLine(
+          `more than ${GAP_CHARACTERS_MAX} characters follow without a tag; check that this is the right file`,
+        );
+      }
     },
     end: () => {
       isEnding = true;

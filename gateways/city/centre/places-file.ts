@@ -1,27 +1,17 @@
 /** Reads the `--places` file, which positions districts on the city map. */
 
-import { decodeText } from '../../../protocol/input-text.ts';
 import { isRecord } from '../../../protocol/json.ts';
-import { readInputFile } from '../../../runtime/files/file-content.ts';
+import { parseFile } from '../../../runtime/files/district-file.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
-import { describeRepeatedKeys } from '../../../runtime/files/repeated-keys.ts';
 import type { DistrictOffset } from './layout.ts';
 
 const EXAMPLE = '{ "north": [0, 0], "south": [250, -1800] }';
 
 /** Reads a JSON object that maps each district name to the offset of its origin, in metres. */
 export const readPlacesFile = (file: string): Record<string, DistrictOffset> => {
-  const bytes = readInputFile(file);
+  const { value } = parseFile(file, 'places');
   const formatError = (reason: string) =>
     new OperatorError(`${file}: ${reason}. Expected format: ${EXAMPLE}`);
-  let value: unknown;
-  try {
-    value = JSON.parse(decodeText(bytes));
-  } catch (error) {
-    throw formatError((error as Error).message);
-  }
-  const repeats = describeRepeatedKeys(file, decodeText(bytes));
-  if (repeats !== undefined) throw new OperatorError(repeats);
   if (!isRecord(value)) {
     throw formatError('the content is not a JSON object');
   }

@@ -75,7 +75,7 @@ describe('with a status file', () => {
 
   test.each([
     ['unrelated JSON', '{}', 'is not the output of greenwave status --json'],
-    ['invalid JSON', 'group 1', 'is not the output of greenwave status --json'],
+    ['invalid JSON', 'group 1', ':1:1 is not valid JSON'],
     [
       'the status of another district',
       JSON.stringify({ ...status, nodes: [] }),

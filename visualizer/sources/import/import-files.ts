@@ -14,12 +14,13 @@ import { listTimingPlans } from '../../../formats/synchro/import/timing-plans.ts
 import { readTables, SynchroError } from '../../../formats/synchro/utdf/tables.ts';
 import { formatProblemPath, type Problem } from '../../../protocol/assert.ts';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
+import { JSON_BYTES_MAX } from '../../../protocol/district/file-limits.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { markUnreviewed } from '../../../protocol/district/review-mark.ts';
 import { findTimeZoneWarnings } from '../../../protocol/district/time-zone.ts';
 import { findTimingWarnings } from '../../../protocol/district/timing-warnings.ts';
 import { decodeText, EncodingError, InputDecoder } from '../../../protocol/input-text.ts';
-import { JSON_BYTES_MAX, type ParsedFile, parseBytes } from '../../../runtime/files/json-text.ts';
+import { type ParsedFile, parseBytes } from '../../../runtime/files/json-text.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { FILE_BYTES_MAX, readFileBytes, readFileHead, streamFileBytes } from '../file-bytes.ts';
 import { detectFileFormat, type FileFormat } from './file-format.ts';
