@@ -161,7 +161,7 @@ test('prom-client is imported lazily on request, so nodes never load it', () => 
   const files = readdirSync(built)
     .filter((name) => name.endsWith('.cjs'))
     .map((name) => ({ name, text: readFileSync(join(built, name), 'utf8') }));
-  const users = files.filter(({ text }) => text.includes('"prom-client"'));
+  const users = files.filter(({ text }) => text.includes('"./prom-client.cjs"'));
   expect(users.map(({ name }) => name)).toEqual(['controller-metrics.cjs', 'exposition.cjs']);
   for (const user of users) {
     const loaders = files.filter(({ text }) => text.includes(`/${user.name}"`));
