@@ -1,6 +1,6 @@
 /**
- * The entry point `greenwave/cluster`: discovery, failure detection and leader election for an
- * application's own processes. It loads no simulation, study or integration.
+ * The entry point `greenwave/cluster`: discovery, failure detection, leader election and a replicated
+ * actor for an application's own processes. It loads no simulation, study or integration.
  */
 
 /// <reference types="node" preserve="true" />
@@ -13,3 +13,15 @@ export type { JoinClusterOptions } from '../runtime/cluster-member/join-cluster.
 export { joinCluster } from '../runtime/cluster-member/join-cluster.ts';
 export type { ClusterEvent } from '../runtime/cluster-member/member-role.ts';
 export { OperatorError } from '../runtime/files/operator-error.ts';
+export type { FencingToken } from '../runtime/replicated-actor/fencing-token.ts';
+export { getFencingToken } from '../runtime/replicated-actor/fencing-token.ts';
+export { CommitError } from '../runtime/replicated-actor/outbox.ts';
+export type {
+  CommitOptions,
+  ReplicatedInput,
+  ReplicatedLogic,
+  ReplicatedSnapshot,
+  ReplicateOptions,
+} from '../runtime/replicated-actor/replicate.ts';
+export { commit, readCurrent, replicate } from '../runtime/replicated-actor/replicate.ts';
+export type { StoredState } from '../runtime/replicated-actor/stored-machine.ts';

@@ -90,6 +90,7 @@ export const memberChildren = {
     ...votingInput(node),
     district: node.district,
     expect: node.expect,
+    ...(node.founders !== undefined && { quorumMin: node.founders }),
     ...(node.expectForMs !== undefined && { expectForMs: node.expectForMs }),
     // Like an observer, a node that waits for its district only joins an existing cluster.
     isObserver: node.isObserver || node.waitForDistrict === true || withholdsFile(statusOf(node)),
@@ -99,6 +100,7 @@ export const memberChildren = {
   merge: child(mergeMachine, (node) => ({
     ...votingInput(node),
     ...(isStoredMember(node) && { isStoredMember: true }),
+    ...(node.founders !== undefined && { neverMerges: true }),
     district: node.district,
     ...(node.intersection && !node.isObserver && { intersection: node.intersection.id }),
     status: statusOf(node),

@@ -40,6 +40,8 @@ export interface NodeInput {
   readonly expect: number;
   /** If `expect` is only a default, how long the bootstrap waits for a majority of it. */
   readonly expectForMs?: number;
+  /** How many nodes must agree on a cluster that holds an application's state, and never merges. */
+  readonly founders?: number;
   /** True if the node follows the cluster without becoming a member. */
   readonly isObserver: boolean;
   readonly intersection: Intersection | null;

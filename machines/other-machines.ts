@@ -3,6 +3,8 @@ import type { AnyStateMachine } from 'xstate';
 import { departureMachine } from './cluster/member-lifecycle/departure.ts';
 import { rejoinMachine } from './cluster/member-lifecycle/rejoin.ts';
 import { peerMachine } from './cluster/membership/peer.ts';
+import { primaryMachine } from './cluster/replicated-actor/primary.ts';
+import { senderMachine } from './cluster/replicated-actor/sender.ts';
 import { commandMachine } from './district/operator/command.ts';
 import { incarnationsMachine } from './incarnations.ts';
 import { nodeMachine } from './node.ts';
@@ -16,6 +18,8 @@ export const otherMachines = byName({
   incarnations: incarnationsMachine,
   departure: departureMachine,
   rejoin: rejoinMachine,
+  primary: primaryMachine,
+  sender: senderMachine,
   command: commandMachine,
   peer: peerMachine,
 });

@@ -95,6 +95,7 @@ const compose = (options: ResolvedNodeOptions, kind: NodeKind, parts: Parts): Gr
     },
     read: () => readUnderLease(wiring, requests),
     getSnapshot: wiring.stateOf,
+    send: (message, to) => wiring.sendMessage(message, to),
     tell: (platoons) => wiring.sendMessage(platoons),
     rejections: () => wiring.rejections(),
     watch: wiring.watch,

@@ -51,6 +51,7 @@ export const createNodeInput = (
     ],
     expect: countExpectedNodes(district),
     ...(district.expect === undefined && { expectForMs: DEFAULT_EXPECT_MS }),
+    ...(options.founders !== undefined && { founders: options.founders }),
     isObserver: options.isObserver ?? false,
     intersection,
     ...(options.agreed && { agreed: options.agreed.intersection }),

@@ -12,6 +12,7 @@ import type { NodeFeature } from '../../protocol/cluster/features.ts';
 import type { DescriptionStatus } from '../../protocol/cluster/intersection-change.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import type { MessageAuthenticator } from '../../protocol/cluster/message-authentication.ts';
+import type { Message } from '../../protocol/cluster/messages.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { GroupForecast } from '../../protocol/signal-forecast.ts';
@@ -162,6 +163,11 @@ export interface NodeOptions {
    * example, flash and dark orders if `lampOverrides` is listed.
    */
   readonly lacks?: readonly NodeFeature[];
+  /**
+   * Set if the cluster holds an application's state. It then forms only once this many nodes with
+   * empty stores agree, and never merges with another cluster.
+   */
+  readonly founders?: number;
 }
 
 /** The descriptions of a node's intersection. */
@@ -288,6 +294,8 @@ export interface GreenwaveNode {
    * @param alarm The kind of alarm to acknowledge. Defaults to all kinds.
    */
   acknowledge(about: string, by: string, alarm?: string): void;
+  /** Sends a message to one peer, at most once. */
+  send(message: Message, to: string): void;
   /** Asks every node and gateway which key records it has. They respond with `keys.report`. */
   askForKeyReports(): void;
   /**

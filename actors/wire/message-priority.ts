@@ -19,6 +19,7 @@ const HIGH_PRIORITY_TYPES: ReadonlySet<string> = new Set([
   'replica.chunk',
   'replica.propose',
   'replica.answer',
+  'replica.forward',
   'lease.renew',
   'lease.grant',
   'genesis.prepare',

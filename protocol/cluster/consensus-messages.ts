@@ -13,6 +13,7 @@ import {
   term,
 } from './message-definition.ts';
 import { ORDERS_MAX } from './operator-orders.ts';
+import { batchSchema } from './replicated-actor.ts';
 import { localClockSchema } from './time-base.ts';
 
 /** Maximum number of entries in one `replica.prepare`. */
@@ -251,6 +252,15 @@ export const consensusMessages = {
         'Code of a rejection that a program can act on. `ordersChanged`: the overrides that a conditional order displaces have changed. `nodeOutdated`: the node to be admitted lacks a required feature. `rosterDiffers`: that node is retired, or the district describes its intersection otherwise.',
       ),
     }),
+  },
+  'replica.forward': {
+    scope: 'group',
+    from: 'a member of a replicated actor',
+    to: 'the leader',
+    via: 'one',
+    when: 'Sent when the member has events, and repeated every `retryMs` until `actor.commit` has their receipt.',
+    readBy: 'the replicated actor',
+    payload: Type.Object({ batch: required(batchSchema, 'The events, with their numbers.') }),
   },
   'lease.renew': {
     scope: 'group',

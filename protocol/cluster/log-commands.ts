@@ -46,6 +46,7 @@ import {
   type Write,
   writeSchema,
 } from './registers.ts';
+import { actorStateSchema, receiptSchema } from './replicated-actor.ts';
 import {
   grantSchema,
   lastStageSchema,
@@ -617,6 +618,23 @@ export const commandTable = {
     feature: null,
     text: () => 'withdraws the configuration change',
   }),
+  /**
+   * Stores the next state of an application's replicated actor as JSON `text`, unless it is unchanged,
+   * and `receipts` for the events that have led to it. Only the leader of `term` appends it. It never
+   * occurs in a district, or in the cluster of a `clusterMember`.
+   */
+  'actor.commit': defineCommand({
+    schema: Type.Object({
+      term: count,
+      text: Type.Optional(Type.String()),
+      receipts: Type.Array(receiptSchema),
+    }),
+    signature: 'none',
+    permission: null,
+    // Its clusters have names of their own, which no earlier release joins.
+    feature: null,
+    text: () => 'stores the state of the replicated actor',
+  }),
 } as const;
 
 type CommandTable = typeof commandTable;
@@ -725,6 +743,7 @@ export const stateSchema = Type.Object(
     registers: Type.Optional(registersSchema),
     suspendedRegisters: Type.Optional(suspendedRegistersSchema),
     merges: Type.Optional(mergesSchema),
+    actor: Type.Optional(actorStateSchema),
     history: Type.Optional(
       Type.Array(historyEntrySchema, {
         maxItems: HISTORY_MAX,

@@ -1,17 +1,14 @@
 /** Wraps a member of an application's cluster as actor logic, for a machine to invoke. */
 import { type CallbackActorLogic, createActor, type EventObject, fromCallback } from 'xstate';
-import { messageOf } from '../../protocol/error-message.ts';
 import { type JoinClusterOptions, startMember } from './join-cluster.ts';
 import { memberRoleMachine } from './member-role.ts';
+import { runMember } from './member-run.ts';
 
 /** The input of {@link clusterMember}. */
 export interface ClusterMemberInput extends Omit<JoinClusterOptions, 'cluster' | 'onEvent'> {
   /** The name of the application's own cluster. */
   readonly cluster: string;
 }
-
-/** The departures that are in progress in this process, by cluster and id. */
-const departures = new Map<string, Promise<void>>();
 
 /**
  * Actor logic that is a member of an application's cluster while it runs, and sends its parent each
@@ -41,17 +38,12 @@ export const clusterMember: CallbackActorLogic<EventObject, ClusterMemberInput> 
       onError(reason);
     };
     const onEvent: JoinClusterOptions['onEvent'] = (event) => isStopped || role.send(event);
-    const joined = Promise.resolve(departures.get(key))
-      .then(() => (isStopped ? undefined : startMember({ ...input, onEvent }, onFailed)))
-      .catch((error: unknown) => onFailed(messageOf(error)));
+    const leave = runMember(key, () => startMember({ ...input, onEvent }, onFailed), onFailed);
     return () => {
       isStopped = true;
       role.send({ type: 'node.stopping' });
       role.stop();
-      const departure = joined
-        .then((member) => member?.stop())
-        .then(() => void (departures.get(key) === departure && departures.delete(key)));
-      departures.set(key, departure);
+      leave();
     };
   },
 );

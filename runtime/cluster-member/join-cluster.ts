@@ -8,6 +8,7 @@ import { realClock } from '../../actors/bus/clock.ts';
 import type { OpenLamps } from '../../actors/io/lamps.ts';
 import type { Store } from '../../actors/io/storage.ts';
 import { createMember } from '../../actors/node/member.ts';
+import type { GreenwaveNode } from '../../actors/node/node.ts';
 import { replayLog } from '../../machines/cluster/consensus/stored-log.ts';
 import { ConfigError } from '../../protocol/assert.ts';
 import type { Fact } from '../../protocol/cluster/event.ts';
@@ -23,6 +24,7 @@ import { Type } from '../../protocol/schema.ts';
 import { type SchemaCheck, schemaCheck } from '../../protocol/schema-check.ts';
 import { withoutEchoes } from '../../transport/echo-filter.ts';
 import { depart } from '../departure/depart.ts';
+import { OperatorError } from '../files/operator-error.ts';
 import {
   type CreateNode,
   type HostSystem,
@@ -38,6 +40,8 @@ import { applyMemberRules } from './member-rules.ts';
 
 /** Keeps an application from becoming a voter of a district that has the same name. */
 const NAME_PREFIX = 'application-';
+/** Keeps a member that does not run a replicated actor from leading its cluster. */
+const REPLICATED_PREFIX = 'replicated-';
 /** The longest name of a district. */
 const NAME_LENGTH_MAX = 64;
 
@@ -94,6 +98,14 @@ export interface JoinClusterOptions
   readonly inspect?: Observer<InspectionEvent> | ((event: InspectionEvent) => void) | undefined;
 }
 
+interface MemberOptions extends JoinClusterOptions {
+  /** Set for the member of a replicated actor, whose cluster never merges or starts afresh. */
+  readonly replication?: {
+    readonly founders: number;
+    readonly onCreated: (node: GreenwaveNode) => void;
+  };
+}
+
 const KEY_ADVICE =
   'give all members the same `keyFile` (`greenwave key cluster.key --no-operator` creates one), ' +
   'or set `insecure: true`';
@@ -106,13 +118,15 @@ const createApplicationMember: CreateNode = (options) =>
 /** An observer of a district runs all machines of a node, which a member never loads. */
 const loadNode = async (): Promise<CreateNode> => (await import('../create-node.ts')).createNode;
 
-const toDistrict = ({ cluster, discovery = {} }: JoinClusterOptions): District => {
+const toDistrict = ({ cluster, discovery = {}, replication }: MemberOptions): District => {
   const empty = { intersections: [], links: [], plans: [] };
   if (cluster && typeof cluster === 'object') return { ...cluster, ...empty };
   const given = Object.entries(discovery).filter(([, value]) => value !== undefined);
   const own = { cluster, discovery: { ...discoveryDefault, ...Object.fromEntries(given) } };
   assertValid(own, applicationValidator);
-  return { name: `${NAME_PREFIX}${cluster}`, ...empty, timing: lan(), discovery: own.discovery };
+  const name = `${replication ? REPLICATED_PREFIX : NAME_PREFIX}${cluster}`;
+  const expected = replication && { expect: replication.founders };
+  return { name, ...empty, ...expected, timing: lan(), discovery: own.discovery };
 };
 
 /** Returns the voter that the store belongs to, if that is another one. Its vote is then missing. */
@@ -122,8 +136,7 @@ const findOtherOwner = ({ id: store, recovered }: Store, id: string): string | u
 };
 
 /**
- * Joins a cluster for its membership, failure detection and leader election. The log holds only
- * Greenwave's own commands: an application's events are not replicated.
+ * Joins a cluster for its membership, failure detection and leader election.
  *
  * @param options The cluster, this process's id in it, and the listener for its events.
  * @returns A handle for reading the node's machines and for leaving the cluster.
@@ -140,11 +153,11 @@ export const joinCluster = (options: JoinClusterOptions): Promise<RunningNode> =
 
 /** Like `joinCluster`, but calls `onFailed` instead of `onError` when the member stops for good. */
 export const startMember = async (
-  options: JoinClusterOptions,
+  options: MemberOptions,
   onFailed: (reason: string) => void,
   system: HostSystem = {},
 ): Promise<RunningNode> => {
-  const { id, data, onError = console.error } = options;
+  const { id, data, replication, onError = console.error } = options;
   const { clock = realClock } = system;
   assertValid(options, hostValidator);
   const isObserver = typeof options.cluster !== 'string';
@@ -170,6 +183,11 @@ export const startMember = async (
     warn: (message) => onError(message),
     ended: ({ reason }) => fail(reason),
   });
+  if (!replication && replayLog(host.firstStore.recovered.log).state.actor) {
+    host.stores.close();
+    await host.firstStore.close();
+    throw new OperatorError(`${data} holds a replicated actor; give this member another directory`);
+  }
   const owner = findOtherOwner(host.firstStore, id);
   if (owner !== undefined)
     onError(`${data} holds the vote of ${owner}, not of ${id}; give each id its own directory`);
@@ -181,6 +199,7 @@ export const startMember = async (
     create,
     configure: ({ store }) => ({
       lamps: noLamps,
+      ...(replication && { founders: replication.founders }),
       // With a vote in memory, a restart would form a new cluster, which `data` is meant to prevent.
       ...(store.isSubstitute && store.isVolatile && { isObserver: true }),
       onSupervisorCreated: (created) => {
@@ -191,6 +210,7 @@ export const startMember = async (
     }),
     onCreated: (node, io) => {
       events.forgetPeers();
+      replication?.onCreated(node);
       node.watch(events.forward);
       if (!isObserver)
         applyMemberRules(node, {
@@ -199,6 +219,7 @@ export const startMember = async (
           clock,
           faults,
           isLeaving,
+          isReplicated: replication !== undefined,
           warn: onError,
           fail,
         });

@@ -14,6 +14,9 @@ const VOTER_ADVICE =
   'If the network works, start the missing voters with their ids, and with their data if they had ' +
   'any. If they cannot return, stop all members that have no leader, and start them with empty ' +
   'stores';
+const REPLICATED_ADVICE =
+  'If the network works, start the missing voters with their ids and their data. Empty no ' +
+  'directory, unless you give up the state of the replicated actor';
 const PAUSE_ADVICE = 'Move synchronous work to a worker thread';
 
 /** The alarms that are passed on. `nodeLost` is not among them, because a departure raises it too. */
@@ -35,10 +38,16 @@ const omitExplainedLinks = (alarms: readonly Alarm[]): readonly Alarm[] =>
     ? alarms.filter(({ alarm }) => alarm !== 'nodeUnreachable')
     : alarms;
 
-export const listAlarmFaults = ({ id, alarms }: Node): Fault[] =>
+/** Returns how many members must found a replicated actor's cluster, if this one has none yet. */
+const countAwaitedFounders = (getSnapshot: Node['getSnapshot']): number | undefined => {
+  const genesis = getSnapshot('genesis')?.context;
+  return genesis?.group === '' ? genesis.quorumMin : undefined;
+};
+
+export const listAlarmFaults = ({ id, alarms, getSnapshot }: Node): Fault[] =>
   omitExplainedLinks(alarms.standing()).flatMap(({ alarm, about = id, reason, ...cause }) => {
     const timing = TIMING_BY_ALARM[alarm];
-    if (!timing) return [];
+    if (!timing || (alarm === 'nodeOutsideCluster' && countAwaitedFounders(getSnapshot))) return [];
     const subject = alarm === 'nodeUnreachable' ? `${id} cannot fully reach ${about}` : id;
     const message =
       alarm === 'processPaused' ? `${reason}. ${PAUSE_ADVICE}` : `${subject}: ${reason}`;
@@ -58,10 +67,14 @@ export const describeLeaderless = (
   const lacksMajority = missing.length > 0 && 2 * missing.length >= voters.length;
   // A node raises the alarm only once it has a cluster.
   const reason = leaderless?.reason ?? 'check the network, then the other members';
+  const isReplicated = getSnapshot('merge')?.context.neverMerges;
+  const founders = countAwaitedFounders(getSnapshot);
   const sentences = [
     `${id} has had no leader for ${Math.floor((now - sinceAt) / 1000)} s: ${reason}`,
     mergeBlocked?.reason,
-    lacksMajority && VOTER_ADVICE,
+    lacksMajority && (isReplicated ? REPLICATED_ADVICE : VOTER_ADVICE),
+    founders &&
+      `A new cluster forms only once all ${founders} members run, and none has lost a store`,
   ];
   const message = sentences.filter(Boolean).join('. ');
   const cause = [identifyCause(leaderless), identifyCause(mergeBlocked), lacksMajority].join();

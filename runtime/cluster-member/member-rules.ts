@@ -16,6 +16,9 @@ const REJOIN_WARNINGS = {
   retired: 'was retired, and joins again with a new store',
   abandoned: 'starts again with a new store, because its cluster can elect no leader any more',
 };
+const CONFLICT_ADVICE =
+  'Its state is kept. Stop all members, decide which state to keep, and start the members ' +
+  'that have the other one with empty directories';
 const OWNER = 'rejoin';
 
 interface Options extends Pick<IncarnationIo, 'store' | 'restart'> {
@@ -24,6 +27,8 @@ interface Options extends Pick<IncarnationIo, 'store' | 'restart'> {
   readonly faults: FaultWatch;
   /** A member that is leaving is retired on purpose, and does not join again. */
   readonly isLeaving: () => boolean;
+  /** The member of a replicated actor stops where another would give up its cluster. */
+  readonly isReplicated: boolean;
   readonly warn: (message: string) => void;
   readonly fail: (reason: string) => void;
 }
@@ -44,6 +49,15 @@ export const applyMemberRules = (node: GreenwaveNode, options: Options): void =>
     if (event.type === 'storage.written' && event.owner === OWNER)
       clock.setTimeout(restart.onConfigurationChanged, 0);
   });
+  if (options.isReplicated) {
+    node.watch((event) => {
+      if (event.type === 'merge.blocked')
+        fail(`${node.id} has met a second cluster of its name, ${event.group}. ${CONFLICT_ADVICE}`);
+      if (event.type === 'replica.forked')
+        fail(`the log of ${node.id} has forked, as after a restored backup. ${CONFLICT_ADVICE}`);
+    });
+    return;
+  }
   // A substitute cannot be erased, and its repair restarts the member.
   if (store.isSubstitute) return;
   const stopWatching = watchForRejoin(node, clock, (cause) => {

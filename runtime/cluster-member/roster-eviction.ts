@@ -7,6 +7,7 @@
  */
 import type { Clock } from '../../actors/bus/clock.ts';
 import { readRosterView } from '../../actors/observability/roster-view.ts';
+import { tentativeState } from '../../machines/cluster/consensus/replica-state.ts';
 import { valueAt } from '../../machines/collections/immutable-map.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import { MEMBERS_MAX, type Voter } from '../../protocol/cluster/log-commands.ts';
@@ -37,6 +38,9 @@ export const createEvictionListener = (node: Proposer, clock: Pick<Clock, 'setTi
   let isDue = false;
   return ({ type }: Emitted): void => {
     if (isDue || (type !== 'replica.appended' && type !== 'membership.left')) return;
+    // A replicated actor appends too often for a timer each time.
+    const replica = readReplica(node.getSnapshot);
+    if (!replica || tentativeState(replica).members.length + FREE_PLACES <= MEMBERS_MAX) return;
     isDue = true;
     // Deferred until the bus is idle, so that each decision sees the previous one in the log.
     clock.setTimeout(() => {

@@ -33,7 +33,7 @@ import type { ExitReason, RunNodeOptions } from './run-node-options.ts';
 export type CreateNode = (options: NodeOptions) => GreenwaveNode;
 
 /** The parts of a host that a simulation replaces. */
-export interface HostSystem extends Pick<NodeOptions, 'clock'> {
+export interface HostSystem extends Pick<NodeOptions, 'clock' | 'wall'> {
   readonly openStore?: OpenStore;
   readonly createNode?: CreateNode;
 }

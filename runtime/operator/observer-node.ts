@@ -80,6 +80,7 @@ export const createObserverNode = (options: ObserverNodeOptions): GreenwaveNode 
     survey: (forMs, options) => node.survey(forMs, options),
     acknowledge: (about, by, alarm) => node.acknowledge(about, by, alarm),
     askForKeyReports: () => node.askForKeyReports(),
+    send: (message, to) => node.send(message, to),
     forecast: () => node.forecast(),
     propose: (command) => node.propose(command),
     read: () => node.read(),

@@ -35,6 +35,9 @@ const starts = {
   'a stored member': {
     id: 'b', district: 'd', timing, store: 'sb', isApplicationMember: true, isStoredMember: true,
   },
+  'a member of a replicated actor': {
+    id: 'b', district: 'd', timing, isApplicationMember: true, neverMerges: true,
+  },
 };
 
 /** Events by name. In a table, `wait` fires the next timer and `stall N` pauses for N ms. */
@@ -240,6 +243,14 @@ given('a stored member', `
       receipts: [], disputes: [], conflicts: []}, held: [], index: 0, term: 0}
 `);
 
+given('a member of a replicated actor', `
+  starts in alone
+    status = unverified; address = null; group = ""; firstVoters = []; leader = null;
+      leaderlessSinceAt = 0; targetCluster = ""; askedAt = 0; log = {base: null, first: 1, entries:
+      []}; countdowns = {}; startup = {}; committed = {merges: {records: 0, directions: [],
+      receipts: [], disputes: [], conflicts: []}, held: [], index: 0, term: 0}
+`);
+
 given('a node; wire.opened', `
   in alone
   wire.opened → stays
@@ -307,6 +318,25 @@ given('a stored member; genesis.formed', `
   in watching
   membership.sighted, peer c, store sc → stays
   membership.sighted, store other → stays
+`);
+
+given('a member of a replicated actor; genesis.formed', `
+  in watching
+  membership.sighted → stays
+    says merge.blocked {group: 2.1.a.0, reason: the states of two replicated actors cannot be
+      merged}
+    says clock.wake {id: merge:unblock, atMs: 20000}
+  membership.sighted, peer c, store sc → stays
+    says merge.blocked {group: 2.1.a.0, reason: the states of two replicated actors cannot be
+      merged}
+    says clock.wake {id: merge:unblock, atMs: 20000}
+  membership.sighted, store other → stays
+    says merge.blocked {group: 2.1.a.0, reason: the states of two replicated actors cannot be
+      merged}
+    says clock.wake {id: merge:unblock, atMs: 20000}
+  membership.sighted, group 2.1.m.0 → stays
+  membership.sighted, no leader → stays
+  membership.sighted, group 2.1.m.0, isRetired true, no leader → stays; leaderlessSinceAt = -8000
 `);
 
 given('a node; wire.opened; genesis.formed', `
@@ -406,6 +436,11 @@ given('a node; genesis.formed; membership.sighted, group 2.1.m.0, isRetired true
     says clock.wake {id: merge:unblock, atMs: 20000}
 `);
 
+given('a member of a replicated actor; genesis.formed; membership.sighted', `
+  in watching
+  wait → stays; says merge.unblocked
+`);
+
 given('a node; wire.opened; genesis.formed; membership.sighted', `
   in asking
   merge.invite → offering
@@ -493,11 +528,6 @@ given('a node; genesis.formed; membership.sighted; wait', `
   merge.welcome, confirmed 293d0e34df59f94e 0 0 3 1 → yielding
     says storage.reset {owner: merge, ticket: 1, puts: [{key: group, value: {group: 2.1.a.0, voters:
       []}}, {key: carried, value: {orders: [], index: 3, term: 1}}, {key: orders, value: {}}]}
-`);
-
-given('a node; genesis.formed; membership.sighted, group 2.1.m.0, isRetired true, no leader; membership.sighted, group 1.1.a.0', `
-  in watching
-  wait → stays; says merge.unblocked
 `);
 
 given('a node; wire.opened; genesis.formed; membership.sighted; merge.invite', `

@@ -155,6 +155,8 @@ export const validateProposal = (replica: Replica, command: Command): ProposalRe
       `the command uses the leader clock of term ${command.term}, but the current term is ${term}`,
     ]);
   }
+  if (command.kind === 'actor.commit' && command.term !== term)
+    return reject([`the state was computed in term ${command.term}, but the term is ${term}`]);
   if (command.kind === 'contract.prepare') {
     // Validate against this node's timing parameters, because the log does not contain the initial
     // cluster configuration.

@@ -32,6 +32,8 @@ export interface GenesisInput {
   readonly expect: number;
   /** If `expect` is only a default, the time after which the discovered nodes suffice. */
   readonly expectForMs?: number | undefined;
+  /** The bootstrap needs at least this many nodes, even if a majority is smaller. */
+  readonly quorumMin?: number;
   readonly isObserver: boolean;
   readonly isApplicationMember?: boolean;
   /** The cluster name and initial voters persisted by an earlier run, if any. */
@@ -103,11 +105,12 @@ const listCandidates = (context: Context): Voter[] => {
   return withNode(others, selfAsVoter(context));
 };
 
-/**
- * Returns the cluster size as known to this node. The Paxos quorum is a majority of this number.
- */
-const clusterSizeOf = (context: Context) =>
-  Math.max(context.expect, listCandidates(context).length);
+/** Returns the Paxos quorum, which is at least a majority of the nodes that this node knows of. */
+const computeQuorum = (context: Context) =>
+  Math.max(
+    context.quorumMin ?? 0,
+    quorumOf(Math.max(context.expect, listCandidates(context).length)),
+  );
 
 const isOwnBallot = ({ id, store }: Context, ballot: Ballot | null) =>
   ballot?.node === id && ballot.store === store;
@@ -124,7 +127,7 @@ const isDeserted = (context: Context, proposal: Proposal): boolean =>
  */
 const buildProposal = (context: Context, ballot: Ballot): Proposal => {
   const { highestAccepted, promises } = context;
-  const quorum = quorumOf(clusterSizeOf(context));
+  const quorum = computeQuorum(context);
   if (
     highestAccepted &&
     !isVoid(highestAccepted, promises) &&
@@ -152,7 +155,7 @@ export const genesisSetup = setup({
     isOwnTurn: ({ context }) => {
       const nodes = listCandidates(context);
       const rank = nodes.findIndex(({ node }) => node === context.id);
-      return rank <= context.windowsWaited && nodes.length >= quorumOf(clusterSizeOf(context));
+      return rank <= context.windowsWaited && nodes.length >= computeQuorum(context);
     },
     /**
      * Fast path: true if all expected nodes have been discovered and are ready to respond, and this
@@ -198,7 +201,7 @@ export const genesisSetup = setup({
       const promised = new Set(context.promises.map(({ node }) => node));
       return listCandidates(context).every(({ node }) => promised.has(node));
     },
-    hasQuorum: ({ context }) => context.promises.length >= quorumOf(clusterSizeOf(context)),
+    hasQuorum: ({ context }) => context.promises.length >= computeQuorum(context),
     isOutOfRetries: ({ context }) => context.retries >= RETRIES_MAX,
     isChosen: ({ context }) => isChosen(context.accepted, context.tally),
     isOwnWrite: ({ context, event }) => {

@@ -14,6 +14,8 @@
  * discovered nodes if that is greater. Without `expect`, N is the number of nodes in the file, but
  * only for `expectForMs`, because a node cannot tell a partition from cabinets that are not yet
  * installed. A longer partition at the first start yields clusters that `merge.ts` later merges.
+ * A replicated actor's cluster cannot merge, so its quorum is all N: one surviving store then
+ * prevents a second cluster.
  *
  * A cluster is created when a majority of N *and* a majority of its initial voters have accepted
  * it, so that it can elect a leader. The initial voters are chosen from the nodes that sent a

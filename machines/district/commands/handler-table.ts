@@ -12,6 +12,7 @@ import { leadershipHandlers } from './leadership.ts';
 import { mergeRecordHandlers } from './merge-records.ts';
 import { overrideHandlers } from './overrides.ts';
 import { planHandlers } from './plans.ts';
+import { actorHandlers } from './replicated-actor.ts';
 import { rightOfWayHandlers } from './right-of-way.ts';
 import { rosterHandlers } from './roster.ts';
 import { timetableHandlers } from './timetables.ts';
@@ -32,6 +33,7 @@ const HANDLERS: CommandHandlers<HandledKind> = {
   ...rightOfWayHandlers,
   ...flashIntervalHandlers,
   ...mergeRecordHandlers,
+  ...actorHandlers,
 };
 
 export const handlerOf = <K extends HandledKind>({

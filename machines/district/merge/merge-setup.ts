@@ -1,5 +1,5 @@
 /** The events, delays, guards and actions of the statechart in `merge.ts`. */
-import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
+import { and, assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import { compareGenerations, ranksAbove } from '../../../protocol/cluster/cluster-name.ts';
 import type {
   Emitted,
@@ -48,6 +48,8 @@ export interface MergeInput extends StatusInput {
   readonly isApplicationMember?: boolean;
   /** True for an application's member whose store is on a disk. */
   readonly isStoredMember?: boolean;
+  /** True if the log holds an application's state, which no merge could combine with another. */
+  readonly neverMerges?: boolean;
   readonly stored?: StartupRecord & {
     readonly log: StoredLog;
     readonly orders?: StoredCountdowns;
@@ -101,6 +103,8 @@ const UNBLOCK_ANNOUNCEMENTS = 4;
 const LEADERLESS =
   'this recovered cluster has no leader: check the network and start its voters; if they are lost, repeat the recovery';
 
+const REPLICATED = 'the states of two replicated actors cannot be merged';
+
 const computeLeaderTimeoutMs = ({ timing }: Context) =>
   timing.electionTimeoutMs + timing.heartbeatTimeoutMs;
 
@@ -152,6 +156,8 @@ export const mergeSetup = setup({
         compareGenerations(event.group, group) === 0 && !isLeaderless(context, event.at);
       return !(awaitsLog && needsWeight) && canMergeInto(context, event.group, event.at);
     },
+    neverMerges: ({ context }) => context.neverMerges === true,
+    isForbiddenTarget: and(['neverMerges', 'isMergeTarget']),
     /** True for an observer whose cluster has a retired leader, or a retired node and no leader. */
     observesRetiredNode: ({ context, event }) => {
       assertEvent(event, 'membership.sighted');
@@ -313,7 +319,8 @@ export const mergeSetup = setup({
     }),
     reportBlocked: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, ['membership.sighted', 'merge.refuse']);
-      const reason = event.type === 'merge.refuse' ? event.reason : LEADERLESS;
+      const ownReason = context.neverMerges ? REPLICATED : LEADERLESS;
+      const reason = event.type === 'merge.refuse' ? event.reason : ownReason;
       const atMs = event.at + UNBLOCK_ANNOUNCEMENTS * context.timing.announceMs;
       enqueue.emit({ type: 'merge.blocked', group: event.group, reason });
       enqueue.emit({ type: 'clock.wake', id: UNBLOCK_TIMER_ID, atMs });

@@ -8,7 +8,8 @@
  * if the other is more established. There is one decision for each pair, so two clusters never yield
  * to each other. A node that has had no leader for longer than an election can take may join any
  * cluster, except one of an earlier generation. An application's member with a stored log is refused
- * by a smaller cluster, because the id of its own is a part of its fencing tokens.
+ * by a smaller cluster, because the id of its own is a part of its fencing tokens. A member of a
+ * replicated actor never asks.
  *
  * *State transfer.* The node offers the state at the end of its stored log, because it cannot know
  * which entries are committed. The other leader appends what is new (`consensus/incoming-transfer.ts`), and
@@ -138,6 +139,11 @@ export const mergeMachine = mergeSetup.createMachine({
       description: 'Watches for other clusters, and handles late merge responses.',
       on: {
         'membership.sighted': [
+          {
+            description: "Would have to give up an application's state: reports it.",
+            guard: 'isForbiddenTarget',
+            actions: 'reportBlocked',
+          },
           {
             description: 'Found another cluster that this node may join.',
             guard: 'isMergeTarget',

@@ -34,6 +34,7 @@ import { phases } from './phases.ts';
 import { progress } from './progress.ts';
 import { rejoin } from './rejoin.ts';
 import { replica } from './replica.ts';
+import { primary, sender } from './replicated-actor.ts';
 import { schedule } from './schedule.ts';
 import { startup } from './startup.ts';
 import { timebase } from './timebase.ts';
@@ -77,6 +78,8 @@ export const eventDomains: Readonly<Record<MachineName, EventDomain>> = {
   incarnations,
   departure,
   rejoin,
+  primary,
+  sender,
   command,
   peer,
 };

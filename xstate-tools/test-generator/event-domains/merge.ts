@@ -28,6 +28,7 @@ export const merge: EventDomain = {
     'a node': node,
     'a node with an order': withOrder,
     'a stored member': { ...node, store: 'sb', isApplicationMember: true, isStoredMember: true },
+    'a member of a replicated actor': { ...node, isApplicationMember: true, neverMerges: true },
   },
   leaves: ['replica.committed', 'replica.restored', 'storage.write', 'wire.keysChanged'],
   events: [

@@ -1,0 +1,29 @@
+/** Runs a member for as long as an actor does, which can neither wait for its start nor for its stop. */
+import { messageOf } from '../../protocol/error-message.ts';
+import type { RunningNode } from '../host/node-host.ts';
+
+/** The departures that are in progress in this process. */
+const departures = new Map<string, Promise<void>>();
+
+/**
+ * Starts a member once the previous one with the same key has left.
+ *
+ * @returns A function that starts the departure.
+ */
+export const runMember = (
+  key: string,
+  start: () => Promise<RunningNode>,
+  onFailed: (reason: string) => void,
+): (() => void) => {
+  let isStopped = false;
+  const joined = Promise.resolve(departures.get(key))
+    .then(() => (isStopped ? undefined : start()))
+    .catch((error: unknown) => onFailed(messageOf(error)));
+  return () => {
+    isStopped = true;
+    const departure = joined
+      .then((member) => member?.stop())
+      .then(() => void (departures.get(key) === departure && departures.delete(key)));
+    departures.set(key, departure);
+  };
+};

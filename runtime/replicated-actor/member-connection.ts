@@ -1,0 +1,86 @@
+/** Runs the member of a replicated actor, and reduces its node to what the replication needs. */
+import { createActor } from 'xstate';
+import type { GreenwaveNode } from '../../actors/node/node.ts';
+import { termAt } from '../../machines/cluster/consensus/log.ts';
+import type { BusEvent } from '../../protocol/cluster/event.ts';
+import type { Command } from '../../protocol/cluster/log-commands.ts';
+import type { ActorState, Batch } from '../../protocol/cluster/replicated-actor.ts';
+import type { ClusterMemberInput } from '../cluster-member/cluster-member.ts';
+import { startMember } from '../cluster-member/join-cluster.ts';
+import { memberRoleMachine } from '../cluster-member/member-role.ts';
+import { runMember } from '../cluster-member/member-run.ts';
+import { readReplica } from '../departure/cluster-view.ts';
+import type { HostSystem } from '../host/node-host.ts';
+import type { FencingToken } from './fencing-token.ts';
+
+export interface MemberOptions extends ClusterMemberInput {
+  /** The directory of this member's store. */
+  readonly data: string;
+  /** How many members found the cluster. All of them must run at its first start. */
+  readonly expect: number;
+}
+
+interface Listeners {
+  readonly onLeading: (token: FencingToken) => void;
+  readonly onFollowing: (leader: string | null) => void;
+  /** Called before `onLeading`, and possibly several times for one revision. */
+  readonly onCommitted: (actor: ActorState, term: number) => void;
+  readonly onBatch: (batch: Batch) => void;
+  readonly onFailed: (reason: string) => void;
+}
+
+export interface Connection extends Pick<GreenwaveNode, 'send'> {
+  propose(command: Command, onRefused: () => void): void;
+  close(): void;
+}
+
+export const connect = (
+  options: MemberOptions,
+  listeners: Listeners,
+  system: HostSystem,
+): Connection => {
+  const { cluster, id, expect, inspect } = options;
+  const role = createActor(memberRoleMachine, { input: { id }, ...(inspect && { inspect }) });
+  role.on('cluster.leading', ({ cluster, term }) => listeners.onLeading({ cluster, term }));
+  role.on('cluster.following', ({ leader }) => listeners.onFollowing(leader));
+  role.start();
+  let node: GreenwaveNode | undefined;
+  let isClosed = false;
+  const watch = (event: BusEvent) => {
+    if (event.type === 'replica.forward') listeners.onBatch(event.batch);
+    if (event.type !== 'replica.committed' && event.type !== 'replica.restored') return;
+    const replica = node && readReplica(node.getSnapshot);
+    if (!replica?.state.actor || replica.leader === null) return;
+    // Until an entry of the leader's term is committed, the state may be far in the past.
+    if (termAt(replica.log, replica.commit) === replica.term)
+      listeners.onCommitted(replica.state.actor, replica.term);
+  };
+  const onCreated = (created: GreenwaveNode) => {
+    node = created;
+    created.watch(watch);
+  };
+  const leave = runMember(
+    JSON.stringify([cluster, id]),
+    () =>
+      startMember(
+        {
+          ...options,
+          onEvent: (event) => isClosed || role.send(event),
+          replication: { founders: expect, onCreated },
+        },
+        listeners.onFailed,
+        system,
+      ),
+    listeners.onFailed,
+  );
+  return {
+    send: (message, to) => node?.send(message, to),
+    propose: (command, onRefused) =>
+      void node?.propose(command).then(({ problems }) => problems.length > 0 && onRefused()),
+    close: () => {
+      isClosed = true;
+      role.stop();
+      leave();
+    },
+  };
+};
