@@ -106,7 +106,10 @@ export const memberChildren = {
     status: statusOf(node),
     stored: node.stored,
   })),
-  detector: child(detectorMachine, baseInput),
+  detector: child(detectorMachine, (node) => ({
+    ...baseInput(node),
+    ...(node.isObserver && { isObserver: true }),
+  })),
   election: child(electionMachine, (node) => ({ ...baseInput(node), stored: node.stored.vote })),
   replica: child(replicaMachine, (node) => ({
     ...baseInput(node),

@@ -65,6 +65,7 @@ export const createStatusResponder = (
       wallMs: wiring.majorityClock.read().wallMs,
       timeBase: readTimeBaseStatus(wiring.stateOf, clock.now()),
       ...getQuorum(),
+      ...getCommit(),
       ...details,
     };
     wiring.sendMessage({ type: 'node.alarms', district, ...status }, { host, port });
@@ -76,6 +77,11 @@ export const createStatusResponder = (
       ...readServedPreemption(wiring.stateOf),
       ...(description && { description: description.status }),
     };
+  };
+  /** An observer that receives this node's heartbeats reads the commit index there. */
+  const getCommit = () => {
+    const detector = wiring.stateOf('detector')?.context;
+    return detector?.monitors && { commit: detector.commit };
   };
   /** Learners leave this report to the voters, unless those may all be down. */
   const getQuorum = () => {

@@ -32,6 +32,11 @@ const listPeers = (membership: Membership | undefined): Fact[] =>
     port,
   }));
 
+const listTopology = (detector: Detector | undefined): Fact[] =>
+  !detector || detector.topology === 'mesh'
+    ? []
+    : [{ type: 'detector.topologyChanged', topology: detector.topology }];
+
 const listSuspicions = (detector: Detector | undefined, nowMs: number): Fact[] =>
   Object.entries(detector?.peers ?? {}).flatMap(([peer, record]) => {
     if (!detector || record.status !== 'suspected') return [];
@@ -45,9 +50,11 @@ export const listCurrentLines = (
   snapshots: Snapshots,
   { t, nowMs, node, intersection, lamps }: Moment,
 ): JournalLine[] => {
+  const detector = snapshots.get('detector')?.context as Detector | undefined;
   const events = [
     ...listPeers(snapshots.get('membership')?.context as Membership | undefined),
-    ...listSuspicions(snapshots.get('detector')?.context as Detector | undefined, nowMs),
+    ...listTopology(detector),
+    ...listSuspicions(detector, nowMs),
   ];
   const replica = snapshots.get('replica')?.context as Replica | undefined;
   const timeBase = (snapshots.get('timebase')?.context as Timebase | undefined)?.published;

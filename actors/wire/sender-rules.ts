@@ -21,6 +21,7 @@ const OBSERVER_MESSAGES: ReadonlySet<string> = new Set([
   'keys.fetch',
   'keys.records',
   'membership.announce',
+  'membership.compare',
   'membership.contract',
   'replica.fetch',
   'replica.nack',

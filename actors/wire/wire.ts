@@ -351,7 +351,8 @@ class Wire {
     if (isDatagram) {
       const addresses = neededBy?.flatMap((peer) => this.#addresses.get(peer) ?? []);
       this.#port?.sendAll(encoded.bytes, !isHighPriority(encoded.type), addresses);
-      this.#reportSent(ALL, encoded);
+      const recipients = this.#port?.isUnicast && neededBy?.length ? neededBy : [ALL];
+      for (const recipient of recipients) this.#reportSent(recipient, encoded);
       return;
     }
     for (const [peer, address] of this.#addresses.entries()) this.#sendOne(peer, address, encoded);

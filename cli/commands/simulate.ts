@@ -93,6 +93,7 @@ export const simulateCommand: DocumentedCommand = new DocumentedCommand('simulat
       'bootstrap the cluster on a partitioned network, with an expected node count (`expect`) of 1',
     ),
   )
+  .option('--seed-peers', 'simulate a network without multicast, as with `node --peers`')
   .option(
     '--orders',
     'also issue operator overrides (yellow flash, dark mode, manual control) and set clocks wrong',
@@ -114,6 +115,7 @@ export const simulateCommand: DocumentedCommand = new DocumentedCommand('simulat
         'shared',
         'sharers',
         'partitioned',
+        'seedPeers',
         'orders',
         'maintenance',
         'only',

@@ -63,7 +63,7 @@ export const statusCommand: ClusterCommand = new ClusterCommand('status', { sear
         'control modes, the intersections that the leader does not retime, the times to green, ' +
         'and every cause of the alarms.',
       'φ is the failure detector’s suspicion level for a node; peers suspect the node when ' +
-        'φ reaches 8. `contract` identifies the cluster configuration, the timing parameters ' +
+        'φ reaches 8. It is missing for a follower that sends no heartbeats to commands. `contract` identifies the cluster configuration, the timing parameters ' +
         'that all nodes of a district share.',
     ],
     examples: [

@@ -20,6 +20,7 @@ export interface SimulateArguments extends TimingWarningOptions {
   readonly hours?: number;
   readonly faults: FaultLevel;
   readonly partitioned?: true;
+  readonly seedPeers?: true;
   readonly orders?: true;
   readonly maintenance?: true;
   readonly city?: number;
@@ -42,6 +43,7 @@ export const toSimulateOptions = (seed: number, options: SimulateArguments): Sim
   durationMs: computeDurationMs(options),
   faults: options.faults,
   ...(options.partitioned && { apart: true }),
+  ...(options.seedPeers && { seedPeers: true }),
   ...(options.orders && { orders: true }),
   ...(options.maintenance && { maintenance: true, operatorTools }),
   ...((options.sharers ?? options.shared) && { shared: options.sharers ?? true }),
@@ -60,12 +62,14 @@ const modeArgs = ({
   shared,
   sharers,
   partitioned,
+  seedPeers,
   orders,
   maintenance,
   reference,
 }: SimulateArguments) => [
   ...(sharers ? ['--sharers', `${sharers}`] : shared ? ['--shared'] : []),
   ...(partitioned ? ['--partitioned'] : []),
+  ...(seedPeers ? ['--seed-peers'] : []),
   ...(orders ? ['--orders'] : []),
   ...(maintenance ? ['--maintenance'] : []),
   ...(reference ? ['--reference'] : []),

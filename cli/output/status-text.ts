@@ -157,7 +157,7 @@ const formatClusterTables = (
               formatRole(node),
               node.term,
               node.commit,
-              node.phi,
+              node.phi ?? '–',
               node.address ?? '?',
             ]),
           ...listLostNodes(status, group).map((node) => formatLostNode(node, district)),
@@ -250,7 +250,7 @@ const formatAlarms = (
   { district, isBrief, invocation }: StatusLayout,
 ): string[] => {
   if (alarms.length === 0) return [];
-  const running = nodes.filter(({ phi }) => phi < district.timing.suspicionPhi);
+  const running = nodes.filter(({ phi }) => phi === null || phi < district.timing.suspicionPhi);
   const rows = summariseAlarms(alarms, running, invocation).flatMap((row) => {
     const { first, alarms, text } = row;
     const reasons = isBrief ? row.brief : row.reasons;

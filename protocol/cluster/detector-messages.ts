@@ -9,7 +9,7 @@ export const detectorMessages = {
   'detector.beat': {
     scope: 'group',
     from: 'every node; only the leader and the voters if the cluster has more than 16 nodes',
-    to: 'every node; in a cluster of more than 16 nodes, voters send their heartbeats only to the leader',
+    to: 'every node, except that followers in a star or a ring address only the leader',
     via: 'both',
     when: 'Sent every `beatMs` once the node has joined a cluster.',
     payload: Type.Object({
@@ -53,7 +53,7 @@ export const detectorMessages = {
       for: optional(nameSchema, 'Id of the node that requested this indirect probe.'),
       wantsBeat: optional(
         Type.Boolean(),
-        'Asks the peer to multicast one heartbeat, so that a voter of a large cluster can check UDP. The peer may ignore the request.',
+        'Asks the peer for one heartbeat as a datagram, so that a voter in a star or a ring can check UDP. The peer may ignore the request.',
       ),
     }),
   },
@@ -78,7 +78,7 @@ export const detectorMessages = {
       ),
       hasSentBeat: optional(
         Type.Boolean(),
-        'True if the sender has multicast the heartbeat that the probe asked for.',
+        'True if the sender has sent the heartbeat that the probe asked for.',
       ),
     }),
   },
@@ -112,10 +112,10 @@ export const detectorMessages = {
    */
   'detector.obituary': {
     scope: 'group',
-    from: 'a node that monitors the peer, in a cluster of more than 16 nodes',
+    from: 'the leader of a star, or a node that monitors the peer in a ring',
     to: 'every node',
     via: 'all',
-    when: 'Sent when a node declares that a monitored peer has failed. This happens immediately if the peer’s host refuses the connection. It also happens if the peer times out while messages from other nodes still arrive. A running node that is wrongly reported as failed announces itself again. Clusters of up to 16 nodes do not use failure notices, because every node monitors all others.',
+    when: 'Sent when a node declares that a monitored peer has failed. This happens immediately if the peer’s host refuses the connection. It also happens if the peer times out while messages from other nodes still arrive. A running node that is wrongly reported as failed announces itself again. The leader of a star repeats the notice with its next heartbeat.',
     payload: Type.Object({
       peer: required(nameSchema, 'Peer that has failed.'),
       peerIncarnation: required(count, 'Incarnation of the failed peer.'),

@@ -14,6 +14,7 @@ import { count, recordOf, type TProperties, Type } from '../schema.ts';
 import { addressFields, command, digest, flowFields, milliseconds, text } from './event-fields.ts';
 import { hashSchema, keyStatusSchema } from './key-records.ts';
 import { nameSchema, stateSchema, voterSchema } from './log-commands.ts';
+import { topologySchema } from './membership-messages.ts';
 import { orderSchema } from './operator-orders.ts';
 import { leaderLossCodeSchema, suspicionCodeSchema } from './reason-codes.ts';
 import { localClockSchema, timeSourceSchema } from './time-base.ts';
@@ -479,6 +480,11 @@ export const facts = {
   'detector.cleared': readBy('the web UI', { peer }),
   /** The failure detector has declared a peer failed. */
   'detector.failed': Type.Object({ peer, reason }),
+  /**
+   * This node now monitors every peer (`mesh`, as at start-up), or exchanges heartbeats through the
+   * leader (`star`) or with its neighbours on the hash ring (`ring`).
+   */
+  'detector.topologyChanged': Type.Object({ topology: topologySchema }),
   /** The store of `peer`, which may be this node, has stopped or resumed writing. */
   'detector.storeChanged': Type.Object({ peer, store: nameSchema, canWrite: Type.Boolean() }),
   /** The node has advanced to a new term. */

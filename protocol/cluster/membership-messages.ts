@@ -17,8 +17,11 @@ export const contractSchema = Type.Object({ timing: timingSchema, discovery: dis
 
 /** Maximum number of peers in a node's membership list. */
 export const VIEW_MAX = 1000;
-/** Maximum number of live nodes, including this node, for which heartbeats are sent all-to-all. */
+/** Maximum number of live nodes, including this node, in a mesh or a star. */
 export const ALL_TO_ALL_MAX = 16;
+/** Who monitors whom (`machines/cluster/membership/heartbeat-plan.ts`). */
+export const topologySchema = Type.Enum(['mesh', 'star', 'ring']);
+export type Topology = Static<typeof topologySchema>;
 /**
  * Number of buckets into which the membership list is split for comparison, so that only buckets
  * that differ are sent.
@@ -123,7 +126,7 @@ export const membershipMessages = {
   },
   'membership.compare': {
     scope: 'group',
-    from: 'a node whose membership list differs from the leader’s',
+    from: 'a node whose membership list differs from the leader’s, or such an observer if the leader is quiet',
     to: 'the leader',
     via: 'one',
     when: 'Sent when the membership checksum (`view`) in the leader’s heartbeats has differed from the node’s own checksum for at least `retryMs`.',

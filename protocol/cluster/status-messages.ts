@@ -81,6 +81,10 @@ export const statusMessages = {
         scheduleStatusSchema,
         'The plan that is `due`, the one that is `running`, and the intersections whose control takes precedence. Only the leader includes it, with `notRetimed`, if a schedule is in force.',
       ),
+      commit: optional(
+        count,
+        'The commit index. Sent by the followers in a star or a ring, whose heartbeats do not reach observers.',
+      ),
       quorum: optional(
         quorumStatusSchema,
         'The voters, and whether each is in the view. Sent by voters and by nodes without a leader.',

@@ -26,7 +26,7 @@ import {
 import type { RetimingExclusion } from '../../protocol/retiming-exclusion.ts';
 import type { ExpectedChange, GroupForecast } from '../../protocol/signal-forecast.ts';
 import { findObstacles, type Site } from './obstacles.ts';
-import type { ReceivedStatuses } from './received-statuses.ts';
+import { type ReceivedStatuses, selectLatest } from './received-statuses.ts';
 
 export interface NodeStatus extends StatusValues {
   readonly node: string;
@@ -39,7 +39,8 @@ export interface NodeStatus extends StatusValues {
   readonly leader: string | null;
   readonly term: number;
   readonly commit: number;
-  readonly phi: number;
+  /** Null if the node sends no heartbeats to observers, as a follower in a star or a ring. */
+  readonly phi: number | null;
   /**
    * Digests of the node's active cluster configuration and, during a change, of the pending one.
    */
@@ -179,17 +180,17 @@ const computeNodeStatuses = ({ nodes, alarms }: ReceivedStatuses, beatMs: number
   const now = performance.now();
   return [...nodes]
     .sort(([a], [b]) => (a < b ? -1 : 1))
-    .map(([node, { announce, beat, lastAt, intervalsMs }]) => {
+    .map(([node, status]) => {
+      const { announce, beat, lastAt, intervalsMs } = status;
       const arrivals = computeIntervalStats(intervalsMs, {
         expectedMs: beatMs,
         floorMs: beatMs / 8,
       });
-      // In a large district only leaders broadcast heartbeats, so the status of the other nodes
-      // comes from their discovery announcements.
-      const message = beat ?? announce;
+      const message = selectLatest(status);
       const leader = message?.leader ?? null;
       const report = alarms.get(node);
       const { control, timeBase, at = now } = report ?? {};
+      const hasHeartbeats = beat !== undefined && report?.commit === undefined;
       const isRetired = report?.alarms.some(({ alarm }) => alarm === 'nodeRetired');
       const role = leader === node ? 'leader' : leader !== null ? 'backup' : 'leaderless';
       return {
@@ -202,8 +203,10 @@ const computeNodeStatuses = ({ nodes, alarms }: ReceivedStatuses, beatMs: number
         role: message && message.group !== '' ? role : 'no group',
         leader,
         term: message?.term ?? 0,
-        commit: beat?.commit ?? 0,
-        phi: beat ? Math.max(0, Math.round(phiAfter(now - lastAt, arrivals) * 10) / 10) : 0,
+        commit: report?.commit ?? beat?.commit ?? 0,
+        phi: hasHeartbeats
+          ? Math.max(0, Math.round(phiAfter(now - lastAt, arrivals) * 10) / 10)
+          : null,
         contract: announce?.contract ?? null,
         nextContract: announce?.next ?? null,
         ...(isRetired && { isRetired }),

@@ -9,6 +9,7 @@ import { type Alarm, type AlarmChange, explanationOf, isSameCause } from '../../
 import type { Emitted, InboundMessage } from '../../protocol/cluster/event.ts';
 import { withoutState } from '../../protocol/cluster/event.ts';
 import { facts } from '../../protocol/cluster/local-events.ts';
+import type { Topology } from '../../protocol/cluster/membership-messages.ts';
 import { messages } from '../../protocol/cluster/messages.ts';
 import { isCycling } from '../../protocol/journal/activity-lines.ts';
 import type { JournalLine, ObservedNodeStatus } from '../../protocol/journal/journal.ts';
@@ -48,6 +49,7 @@ export class ObservedJournal {
    * re-adding a node that has left.
    */
   readonly #view = new Set<string>();
+  #topology: Topology = 'mesh';
 
   constructor(options: JournalOptions) {
     this.#options = options;
@@ -69,7 +71,8 @@ export class ObservedJournal {
     // A line is kept for long. With the replica's own command, it would also keep the cached state
     // that resulted from that command.
     write({ t: wall(), node: by, kind: 'fact', event: structuredClone(fact) as JournalFact });
-    if (fact.type === 'membership.joined') {
+    if (fact.type === 'detector.topologyChanged') this.#topology = fact.topology;
+    else if (fact.type === 'membership.joined') {
       this.#view.add(fact.peer);
       this.#write(fact.peer, { incarnation: fact.peerIncarnation });
     } else if (fact.type === 'membership.left') {
@@ -80,11 +83,27 @@ export class ObservedJournal {
     }
   };
 
-  /** Writes the failure detector's suspicion level (φ) for each node. Call this periodically. */
+  /** True if the last report of a star's follower has a lower commit index than another node. */
+  get hasOutdatedCommit(): boolean {
+    const commits = [...this.#records.values()].flatMap(({ seen }) => seen.commit ?? []);
+    return this.#topology === 'star' && Math.min(...commits) < Math.max(...commits);
+  }
+
+  /**
+   * Writes the suspicion level (φ) of each node that sends heartbeats to observers. Call this
+   * periodically.
+   */
   writeSuspicions(): void {
     const { now, beatMs } = this.#options;
-    for (const [node, { lastAt, intervalsMs }] of this.#records) {
+    for (const [node, record] of this.#records) {
+      const { lastAt, intervalsMs } = record;
       if (lastAt === undefined) continue;
+      if (this.#topology !== 'mesh' && record.seen.leader !== node) {
+        const { phi: _, ...seen } = record.seen;
+        this.#records.set(node, { ...record, seen, lastAt: undefined, intervalsMs: [] });
+        this.#write(node, {});
+        continue;
+      }
       const arrivals = computeIntervalStats(intervalsMs, {
         expectedMs: beatMs,
         floorMs: beatMs / 8,
@@ -117,6 +136,8 @@ export class ObservedJournal {
       }
       case 'node.alarms':
         this.#updateAlarms(from, message.alarms);
+        if (message.commit !== undefined && this.#view.has(from))
+          this.#write(from, { commit: message.commit });
         if (message.lamps && !isCycling(message.lamps)) this.#withdrawForecast(from);
         return;
       case 'node.forecast': {

@@ -21,6 +21,10 @@ export interface ReceivedStatus {
   readonly intervalsMs: number[];
 }
 
+/** A follower's last heartbeat to all may be older than its announcement. */
+export const selectLatest = ({ announce, beat }: ReceivedStatus) =>
+  beat && (!announce || beat.at >= announce.at) ? beat : announce;
+
 export class ReceivedStatuses {
   readonly nodes = new Map<string, ReceivedStatus>();
   /** The latest alarm report of each node. */

@@ -2,7 +2,7 @@
 import { computeChecksum, entryOf } from '../../machines/cluster/membership/monitor-ring.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
-import type { ReceivedStatuses } from './received-statuses.ts';
+import { type ReceivedStatuses, selectLatest } from './received-statuses.ts';
 
 /** Lists the members that a report names: the voters, and those that are stopped or lost. */
 const listNamedMembers = ({ alarms: reports }: ReceivedStatuses): string[] =>
@@ -28,11 +28,11 @@ export const isSurveyComplete = (received: ReceivedStatuses, district: District)
   return (
     expected.every((node) => nodes.has(node)) &&
     leader.view === computeChecksum(followers) &&
-    [...nodes].every(([node, { announce, beat }]) => {
-      const latest = beat ?? announce;
+    [...nodes].every(([node, status]) => {
+      const latest = selectLatest(status);
       return (
         reports.has(node) &&
-        announce?.district === district.name &&
+        status.announce?.district === district.name &&
         latest?.group === leader.group &&
         latest.leader === leader.from &&
         latest.term === leader.term

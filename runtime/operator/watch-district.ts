@@ -17,6 +17,8 @@ const PHI_INTERVAL_MS = 500;
  */
 const SUBSCRIPTION_MS = 60_000;
 const REQUEST_INTERVAL_MS = 10_000;
+/** Least interval between further requests, which fetch the followers' new commit index. */
+const COMMIT_INTERVAL_MS = 2_000;
 
 /** Without `alarmChanges`, an alarm would be shown until the request that follows its end. */
 export const WATCH_SURVEY = { alarms: true, alarmChanges: true, forecasts: true } as const;
@@ -49,7 +51,12 @@ export const watchDistrict = async (
     requestStatus();
     const phiTimer = setInterval(() => journal.writeSuspicions(), PHI_INTERVAL_MS);
     const requestTimer = setInterval(requestStatus, REQUEST_INTERVAL_MS);
+    const commitTimer = setInterval(
+      () => journal.hasOutdatedCommit && requestStatus(),
+      COMMIT_INTERVAL_MS,
+    );
     await stopped;
+    clearInterval(commitTimer);
     clearInterval(phiTimer);
     clearInterval(requestTimer);
   });

@@ -58,6 +58,8 @@ export interface SimulationOptions {
   readonly stopwatch?: Stopwatch | undefined;
   /** The message authenticator, shared by all nodes. If omitted, messages are not authenticated. */
   readonly seal?: MessageAuthenticator | undefined;
+  /** Simulates a network without multicast, on which each broadcast is copied to every node. */
+  readonly seedPeers?: boolean | undefined;
   /** Called with the lamp states of an intersection whenever they change. */
   readonly shown?: (observation: LampObservation) => void;
   /**
@@ -164,6 +166,7 @@ export class Simulation {
       random: this.random('network').next,
       later: this.#clock.setTimeout,
       faults: network,
+      isUnicast: rest.seedPeers === true,
     });
     this.invariants = new Invariants(this.district.intersections, this.now);
     this.#layout = {

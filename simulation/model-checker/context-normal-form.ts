@@ -15,6 +15,10 @@
  * model, the leader's quorum timer may fire at any time. Only leadership transfer depends on the
  * field otherwise, and no model includes leadership transfer.
  *
+ * The failure detector's `broadcastsLeft` and `repliesLeft` only narrow the recipients of a
+ * heartbeat, and the modelled network offers every broadcast to all. Its `lostLeader` is read
+ * only in a star. The arrival times of heartbeats only determine when its timer fires.
+ *
  * A rejected pre-vote for a term that has already started is never granted later. The list of
  * granted votes is reset at the start of every pre-vote and vote round.
  *
@@ -35,6 +39,7 @@
  */
 import type { Context as Election } from '../../machines/cluster/consensus/election.ts';
 import type { Replica } from '../../machines/cluster/consensus/replica-state.ts';
+import type { Context as Detector } from '../../machines/cluster/membership/detector.ts';
 import type { Context as Genesis } from '../../machines/cluster/membership/genesis.ts';
 import { compareBallots } from '../../machines/cluster/membership/genesis-ballot.ts';
 import type { Write } from '../../protocol/cluster/requests.ts';
@@ -58,6 +63,17 @@ export interface NormaliseOptions {
 const DISTANT_PAST_MS = -1e9;
 
 export const normalForms: Readonly<Record<string, Normalise>> = {
+  detector: (context) => {
+    const detector = context as Detector;
+    const lostLeader = detector.isUnicast ? (detector.lostLeader ?? null) : null;
+    const peers = Object.fromEntries(
+      Object.entries(detector.peers).map(([peer, record]) => [
+        peer,
+        { ...record, lastAt: 0, intervalsMs: [] },
+      ]),
+    );
+    return { ...detector, peers, broadcastsLeft: 0, repliesLeft: [], lostLeader };
+  },
   genesis: (context, { ticketOffset, state }) => {
     const genesis = context as Genesis;
     const { accepted, tally } = genesis;

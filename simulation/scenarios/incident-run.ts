@@ -94,6 +94,7 @@ export const runIncidents = async (options: IncidentRunOptions) => {
     tools,
     keys,
     reference,
+    seedPeers: options.seedPeers,
     ...(clocks && { clocks }),
     ...(journal && { journal }),
   });

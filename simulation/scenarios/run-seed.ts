@@ -157,6 +157,7 @@ export const simulate = async (options: SimulateOptions): Promise<Outcome> => {
     seed,
     district: createRunDistrict(options),
     reference: options.reference,
+    seedPeers: options.seedPeers,
     ...(clocks && { clocks }),
     ...(journal && { journal }),
   });

@@ -46,6 +46,8 @@ export interface SimulateOptions {
    * of four seeds run a succession of incidents instead of overlapping faults.
    */
   readonly operatorTools?: OperatorTools;
+  /** Simulates a network without multicast, on which followers exchange heartbeats with the leader. */
+  readonly seedPeers?: boolean | undefined;
   /** The indices of the scheduled faults to inject. Defaults to all of them. */
   readonly only?: readonly number[];
   /**

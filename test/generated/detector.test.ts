@@ -85,6 +85,7 @@ const usual = {
   'storage.resumed': { type: 'storage.resumed' },
   'storage.stalled': { type: 'storage.stalled', reason: 'a reason' },
   'wire.lost': { type: 'wire.lost', peer: 'a', why: 'reset' },
+  'wire.opened': { type: 'wire.opened', host: '127.0.0.1', port: 6000, isUnicast: true },
 };
 const events = {
   ...usual,
@@ -98,13 +99,20 @@ const events = {
   'detector.beat, incarnation 0': { ...usual['detector.beat'], incarnation: 0 },
   'detector.beat, leader a': { ...usual['detector.beat'], leader: 'a' },
   'detector.beat, store other': { ...usual['detector.beat'], store: 'other' },
+  'detector.obituary, peer c': { ...usual['detector.obituary'], peer: 'c' },
   'detector.probe, wantsBeat false': { ...usual['detector.probe'], wantsBeat: false },
   'election.elected, leader a': { ...usual['election.elected'], leader: 'a' },
   'election.elected, leader a, term 2': { ...usual['election.elected'], leader: 'a', term: 2 },
   'election.elected, term 2': { ...usual['election.elected'], term: 2 },
   'genesis.formed, no voters': { type: 'genesis.formed', group: 'g' },
+  'membership.doubted, peer c': { ...usual['membership.doubted'], peer: 'c' },
+  'membership.joined, isQuiet false': { ...usual['membership.joined'], isQuiet: false },
   'membership.joined, no isQuiet': {
     type: 'membership.joined', peer: 'a', peerIncarnation: 1, store: 'sa', host: '127.0.0.1',
+    port: 6000,
+  },
+  'membership.joined, no isQuiet, peer c, store sc': {
+    type: 'membership.joined', peer: 'c', peerIncarnation: 1, store: 'sc', host: '127.0.0.1',
     port: 6000,
   },
   'membership.joined, no isQuiet, peer n0, store sn0': {
@@ -187,8 +195,12 @@ const events = {
     type: 'membership.joined', peer: 'n9', peerIncarnation: 1, store: 'sn9', host: '127.0.0.1',
     port: 6000,
   },
+  'membership.joined, peer c, store sc': { ...usual['membership.joined'], peer: 'c', store: 'sc' },
   'membership.joined, peerIncarnation 2': { ...usual['membership.joined'], peerIncarnation: 2 },
+  'membership.left, peer c': { ...usual['membership.left'], peer: 'c' },
+  'wire.lost, peer c, why refused': { ...usual['wire.lost'], peer: 'c', why: 'refused' },
   'wire.lost, why refused': { ...usual['wire.lost'], why: 'refused' },
+  'wire.opened, isUnicast false': { ...usual['wire.opened'], isUnicast: false },
 };
 
 const given = (moves: string, table: string) =>
@@ -199,16 +211,20 @@ const given = (moves: string, table: string) =>
 
 given('a node', `
   starts in quiet
-    peers = {}; ring = [{id: b, incarnation: 0, position: 2193908274, checksum: 2584186110}]; voters
-      = []; nextMonitorIndex = 0; term = 0; leader = null; index = 0; commit = 0
+    peers = {}; topology = mesh; monitors = null; reported = []; ring = [{id: b, incarnation: 0,
+      position: 2193908274, checksum: 2584186110}]; voters = []; nextMonitorIndex = 0; term = 0;
+      leader = null; index = 0; commit = 0
   contract.changed → stays; timing.retryMs = 500
+  wire.opened → stays; isUnicast = true
+  wire.opened, isUnicast false → stays
   membership.joined → stays
     says wire.send {to: a, message: detector.probe}
     says clock.wake {id: detector:look, atMs: 1038.0789315287257}
     peers.a = {incarnation: 1, expectedIntervalMs: 320, purpose: duty, lastAt: 0, intervalsMs: [],
       status: trusted, probe: none}; ring = [{id: a, incarnation: 1, position: 444641715, checksum:
-      747237607}, {id: b, incarnation: 0, position: 2193908274, checksum: 2584186110}]
-  membership.left → stays
+      747237607}, {id: b, incarnation: 0, position: 2193908274, checksum: 2584186110}]; quietPeers =
+      [a]
+  membership.left → stays; quietPeers = []
   membership.doubted → stays
   detector.beat → stays
   detector.beat, from c, store sc → stays
@@ -218,7 +234,8 @@ given('a node', `
   detector.beat, cannotWrite true → stays
   detector.pulse → stays
   detector.probe → stays
-    says wire.send {to: *, message: detector.beat {term: 0, store: sb, index: 0, commit: 0}}
+    says wire.send {to: *, message: detector.beat {term: 0, store: sb, index: 0, commit: 0},
+      neededBy: [a]}
     says wire.send {to: a, message: detector.alive {for: x, index: 0, hasSentBeat: true}}
   detector.probe, wantsBeat false → stays
     says wire.send {to: a, message: detector.alive {for: x, index: 0}}
@@ -233,19 +250,26 @@ given('a node', `
   clock.due, atMs 1 → stays
   storage.stalled → stays
     says detector.storeChanged {peer: b, store: sb, canWrite: false}
-    cannotWrite = true
+    cannotWrite = true; broadcastsLeft = 3
   storage.resumed → stays
     says detector.storeChanged {peer: b, store: sb, canWrite: true}
-    cannotWrite = false
+    cannotWrite = false; broadcastsLeft = 3
   election.advanced → stays; term = 1
-  election.elected → stays; term = 1; leader = b
-  election.lost → stays
+  election.elected → stays; term = 1; leader = b; lostLeader = null; broadcastsLeft = 3
+  election.lost → stays; lostLeader = null; broadcastsLeft = 3
   replica.appended → stays; index = 1; commit = 1
   replica.configured → stays
     voters = [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}]
   genesis.formed → beating
     says wire.send {to: *, message: detector.beat {term: 0, store: sb, index: 0, commit: 0}}
     beat of beating in 320 ms
+`);
+
+given('a node; wire.opened', `
+  in quiet
+  election.elected → stays
+    says detector.topologyChanged {topology: star}
+    topology = star; term = 1; leader = b; lostLeader = null; broadcastsLeft = 3
 `);
 
 given('a node; membership.joined', `
@@ -256,8 +280,19 @@ given('a node; membership.joined', `
   membership.joined → stays
     says wire.send {to: a, message: detector.probe}
     says clock.wake {id: detector:look, atMs: 1038.0789315287257}
+  membership.joined, peerIncarnation 2 → stays
+    says wire.send {to: a, message: detector.probe}
+    says clock.wake {id: detector:look, atMs: 1038.0789315287257}
+    peers.a.incarnation = 2; ring = [{id: a, incarnation: 2, position: 444641715, checksum:
+      3998156326}, {id: b, incarnation: 0, position: 2193908274, checksum: 2584186110}]
+  membership.joined, isQuiet false → stays
+    says wire.send {to: a, message: detector.probe}
+    says clock.wake {id: detector:look, atMs: 1038.0789315287257}
+    quietPeers = []
   membership.left → stays
-    peers.a = null; ring = [{id: b, incarnation: 0, position: 2193908274, checksum: 2584186110}]
+    peers.a = null; ring = [{id: b, incarnation: 0, position: 2193908274, checksum: 2584186110}];
+      quietPeers = []
+  membership.left, peer c → stays
   detector.beat → stays; peers.a.intervalsMs = [0]
   detector.beat, cannotWrite true → stays
     says detector.storeChanged {peer: a, store: sa, canWrite: false}
@@ -285,13 +320,24 @@ given('a node; membership.joined, peerIncarnation 2', `
     stalledPeers = [a]
 `);
 
+given('a node; membership.joined, isQuiet false', `
+  in quiet
+  membership.left → stays
+    peers.a = null; ring = [{id: b, incarnation: 0, position: 2193908274, checksum: 2584186110}]
+`);
+
 given('a node; storage.stalled', `
   in quiet
   detector.probe → stays
     says wire.send {to: *, message: detector.beat {term: 0, store: sb, index: 0, commit: 0,
-      cannotWrite: true}}
+      cannotWrite: true}, neededBy: [a]}
     says wire.send {to: a, message: detector.alive {for: x, index: 0, hasSentBeat: true}}
   storage.stalled → stays; says detector.storeChanged {peer: b, store: sb, canWrite: false}
+  storage.resumed → stays
+    says detector.storeChanged {peer: b, store: sb, canWrite: true}
+    cannotWrite = false
+  election.elected → stays; term = 1; leader = b; lostLeader = null
+  election.lost → stays; lostLeader = null
   genesis.formed → beating
     says wire.send {to: *, message: detector.beat {term: 0, store: sb, index: 0, commit: 0,
       cannotWrite: true}}
@@ -300,30 +346,30 @@ given('a node; storage.stalled', `
 
 given('a node; storage.resumed', `
   in quiet
+  storage.stalled → stays
+    says detector.storeChanged {peer: b, store: sb, canWrite: false}
+    cannotWrite = true
   storage.resumed → stays; says detector.storeChanged {peer: b, store: sb, canWrite: true}
 `);
 
 given('a node; election.advanced', `
   in quiet
   election.advanced → stays
-  election.elected → stays; leader = b
+  election.elected → stays; leader = b; lostLeader = null; broadcastsLeft = 3
 `);
 
 given('a node; election.elected', `
   in quiet
-  election.elected → stays
-  election.elected, term 2 → stays; term = 2
-  election.lost → stays; leader = null
+  election.elected → stays; lostLeader = b
+  election.elected, term 2 → stays; term = 2; lostLeader = b
+  election.elected, leader a → stays; leader = a; lostLeader = b
+  election.lost → stays; leader = null; lostLeader = b
 `);
 
-given('a node; replica.appended', `
+given('a node; election.lost', `
   in quiet
-  replica.appended → stays
-`);
-
-given('a node; replica.configured', `
-  in quiet
-  replica.configured → stays
+  election.elected → stays; term = 1; leader = b
+  election.lost → stays
 `);
 
 given('a node; genesis.formed', `
@@ -331,15 +377,15 @@ given('a node; genesis.formed', `
   election.elected → stays
     says wire.send {to: *, message: detector.beat {term: 1, leader: b, store: sb, index: 0, commit:
       0, view: 0}}
-    term = 1; leader = b
+    term = 1; leader = b; lostLeader = null; broadcastsLeft = 3
     beat of beating in 320 ms
   election.elected, term 2 → stays
     says wire.send {to: *, message: detector.beat {term: 2, leader: b, store: sb, index: 0, commit:
       0, view: 0}}
-    term = 2; leader = b
+    term = 2; leader = b; lostLeader = null; broadcastsLeft = 3
     beat of beating in 320 ms
-  election.elected, leader a → stays; term = 1; leader = a
-  election.lost → stays
+  election.elected, leader a → stays; term = 1; leader = a; lostLeader = null; broadcastsLeft = 3
+  election.lost → stays; lostLeader = null; broadcastsLeft = 3
   node.stopping → quiet; no beat of beating
   enrolment.refused → quiet; no beat of beating
   wait → stays
@@ -347,17 +393,24 @@ given('a node; genesis.formed', `
     beat of beating in 320 ms
 `);
 
-given('a node; membership.joined; membership.left', `
+given('a node; wire.opened; membership.joined, peerIncarnation 2', `
   in quiet
-  wait → stays
+  election.elected → stays
+    says detector.topologyChanged {topology: star}
+    topology = star; reported = [a]; term = 1; leader = b; lostLeader = null; broadcastsLeft = 3
+  election.elected, leader a → stays
+    says detector.topologyChanged {topology: star}
+    topology = star; monitors = [a]; term = 1; leader = a; lostLeader = null; broadcastsLeft = 3
 `);
 
-given('a node; membership.joined; detector.beat', `
-  in quiet
-  membership.joined → stays
-    says wire.send {to: a, message: detector.probe}
-    says clock.wake {id: detector:look, atMs: 1038.0789315287257}
-    peers.a.intervalsMs = []
+given('a node; wire.opened; genesis.formed', `
+  in beating
+  election.elected → stays
+    says detector.topologyChanged {topology: star}
+    says wire.send {to: *, message: detector.beat {term: 1, leader: b, store: sb, index: 0, commit:
+      0, view: 0}}
+    topology = star; term = 1; leader = b; lostLeader = null; broadcastsLeft = 3
+    beat of beating in 320 ms
 `);
 
 given('a node; storage.stalled; genesis.formed', `
@@ -365,8 +418,9 @@ given('a node; storage.stalled; genesis.formed', `
   election.elected → stays
     says wire.send {to: *, message: detector.beat {term: 1, leader: b, store: sb, index: 0, commit:
       0, view: 0, cannotWrite: true}}
-    term = 1; leader = b
+    term = 1; leader = b; lostLeader = null
     beat of beating in 320 ms
+  election.lost → stays; lostLeader = null
   wait → stays
     says wire.send {to: *, message: detector.beat {term: 0, store: sb, index: 0, commit: 0,
       cannotWrite: true}}
@@ -378,7 +432,7 @@ given('a node; election.advanced; genesis.formed', `
   election.elected → stays
     says wire.send {to: *, message: detector.beat {term: 1, leader: b, store: sb, index: 0, commit:
       0, view: 0}}
-    leader = b
+    leader = b; lostLeader = null; broadcastsLeft = 3
     beat of beating in 320 ms
 `);
 
@@ -387,13 +441,68 @@ given('a node; election.elected; genesis.formed', `
   election.elected → stays
     says wire.send {to: *, message: detector.beat {term: 1, leader: b, store: sb, index: 0, commit:
       0, view: 0}}
+    lostLeader = b
     beat of beating in 320 ms
   election.elected, term 2 → stays
     says wire.send {to: *, message: detector.beat {term: 2, leader: b, store: sb, index: 0, commit:
       0, view: 0}}
-    term = 2
+    term = 2; lostLeader = b
     beat of beating in 320 ms
-  election.lost → stays; leader = null
+  election.lost → stays; leader = null; lostLeader = b
+`);
+
+given('a node; election.elected, leader a; genesis.formed', `
+  in beating
+  election.elected → stays
+    says wire.send {to: *, message: detector.beat {term: 1, leader: b, store: sb, index: 0, commit:
+      0, view: 0}}
+    leader = b; lostLeader = a
+    beat of beating in 320 ms
+`);
+
+given('a node; election.lost; genesis.formed', `
+  in beating
+  election.elected → stays
+    says wire.send {to: *, message: detector.beat {term: 1, leader: b, store: sb, index: 0, commit:
+      0, view: 0}}
+    term = 1; leader = b
+    beat of beating in 320 ms
+  election.lost → stays
+`);
+
+given('a node; wire.opened; genesis.formed, no voters; membership.joined; membership.joined, no isQuiet, peer c, store sc', `
+  in beating
+  election.elected, leader a → stays
+    says detector.topologyChanged {topology: star}
+    peers.c = null; topology = star; monitors = [a]; term = 1; leader = a; lostLeader = null;
+      broadcastsLeft = 3
+`);
+
+given('a node; wire.opened; genesis.formed, no voters; membership.joined; membership.joined, no isQuiet, peer c, store sc; election.elected, leader a', `
+  in beating
+  wait → stays
+    says wire.send {to: *, message: detector.beat {term: 1, leader: a, store: sb, index: 0, commit:
+      0}}
+    broadcastsLeft = 2; repliesLeft = []
+    beat of beating in 320 ms
+`);
+
+given('a node; wire.opened; genesis.formed, no voters; membership.joined; membership.joined, no isQuiet, peer c, store sc; election.elected, leader a; wait', `
+  in beating
+  wait → stays
+    says wire.send {to: *, message: detector.beat {term: 1, leader: a, store: sb, index: 0, commit:
+      0}}
+    broadcastsLeft = 1
+    beat of beating in 320 ms
+`);
+
+given('a node; wire.opened; genesis.formed, no voters; membership.joined; membership.joined, no isQuiet, peer c, store sc; election.elected, leader a; wait × 2', `
+  in beating
+  wait → stays
+    says wire.send {to: *, message: detector.beat {term: 1, leader: a, store: sb, index: 0, commit:
+      0}}
+    broadcastsLeft = 0
+    beat of beating in 320 ms
 `);
 
 given('a node; genesis.formed, no voters; membership.joined, no isQuiet; detector.beat, leader a; wait × 5', `
@@ -404,8 +513,90 @@ given('a node; genesis.formed, no voters; membership.joined, no isQuiet; detecto
     peers.a.probe = direct
 `);
 
+given('a node; wire.opened; genesis.formed, no voters; membership.joined; membership.joined, no isQuiet, peer c, store sc; election.elected, leader a; wait × 3', `
+  in beating
+  membership.joined → stays
+    says wire.send {to: a, message: detector.probe}
+    says clock.wake {id: detector:look, atMs: 1998.0789315287257}
+    peers.a.lastAt = 960
+  membership.joined, peer c, store sc → stays
+    says wire.send {to: c, message: detector.probe}
+    quietPeers = [a, c]
+  membership.joined, isQuiet false → stays
+    says wire.send {to: a, message: detector.probe}
+    says detector.topologyChanged {topology: mesh}
+    says clock.wake {id: detector:look, atMs: 1998.0789315287257}
+    peers.a.lastAt = 960; peers.c = {incarnation: 1, expectedIntervalMs: 320, purpose: duty, lastAt:
+      960, intervalsMs: [], status: trusted, probe: none}; topology = mesh; monitors = null;
+      quietPeers = []
+  membership.left → stays
+    says detector.topologyChanged {topology: mesh}
+    says clock.wake {id: detector:look, atMs: 1998.0789315287257}
+    peers.a = null; peers.c = {incarnation: 1, expectedIntervalMs: 320, purpose: duty, lastAt: 960,
+      intervalsMs: [], status: trusted, probe: none}; topology = mesh; monitors = null; ring = [{id:
+      c, incarnation: 1, position: 1185767313, checksum: 530406361}, {id: b, incarnation: 0,
+      position: 2193908274, checksum: 2584186110}]; quietPeers = []
+  membership.left, peer c → stays
+    ring = [{id: a, incarnation: 1, position: 444641715, checksum: 747237607}, {id: b, incarnation:
+      0, position: 2193908274, checksum: 2584186110}]
+  membership.doubted, peer c → stays
+    says wire.send {to: c, message: detector.probe}
+    says clock.wake {id: detector:look, atMs: 1038.0789315287257}
+    peers.c = {incarnation: 1, expectedIntervalMs: 320, purpose: doubt, lastAt: 960, intervalsMs:
+      [], status: trusted, probe: none}
+  detector.beat → stays; peers.a.lastAt = 960; peers.a.intervalsMs = [960]; repliesLeft = [[a, 3]]
+  detector.beat, from c, store sc → stays; repliesLeft = [[c, 3]]
+  detector.beat, cannotWrite true → stays
+    says detector.storeChanged {peer: a, store: sa, canWrite: false}
+    peers.a.lastAt = 960; peers.a.intervalsMs = [960]; repliesLeft = [[a, 3]]; stalledPeers = [a]
+  detector.probe → stays
+    says wire.send {to: *, message: detector.beat {term: 1, leader: a, store: sb, index: 0, commit:
+      0}, neededBy: [a]}
+    says wire.send {to: a, message: detector.alive {for: x, index: 0, hasSentBeat: true}}
+    peers.a.lastAt = 960
+  detector.alive → stays
+    says wire.send {to: x, message: detector.vouch {peer: a, peerIncarnation: 1}}
+    peers.a.lastAt = 960
+  detector.vouch → stays; peers.a.lastAt = 960
+  detector.obituary, peer c → stays
+    says detector.failed {peer: c, reason: "a reason (reported by a)"}
+  wire.lost, peer c, why refused → stays
+    says detector.failed {peer: c, reason: "connection refused: the process is not running, or a
+      firewall rejects it"}
+    refusedBy = [[c, 1]]
+  election.elected → stays
+    says clock.wake {id: detector:look, atMs: 1038.0789315287257}
+    says wire.send {to: *, message: detector.beat {term: 1, leader: b, store: sb, index: 0, commit:
+      0, view: 1277643968}}
+    peers.c = {incarnation: 1, expectedIntervalMs: 320, purpose: duty, lastAt: 960, intervalsMs: [],
+      status: trusted, probe: none}; monitors = null; reported = [a, c]; leader = b; lostLeader = a;
+      broadcastsLeft = 3
+    beat of beating in 320 ms
+  election.elected, term 2 → stays
+    says clock.wake {id: detector:look, atMs: 1038.0789315287257}
+    says wire.send {to: *, message: detector.beat {term: 2, leader: b, store: sb, index: 0, commit:
+      0, view: 1277643968}}
+    peers.c = {incarnation: 1, expectedIntervalMs: 320, purpose: duty, lastAt: 960, intervalsMs: [],
+      status: trusted, probe: none}; monitors = null; reported = [a, c]; term = 2; leader = b;
+      lostLeader = a; broadcastsLeft = 3
+    beat of beating in 320 ms
+  election.elected, leader a → stays; lostLeader = a; broadcastsLeft = 3
+  election.elected, leader a, term 2 → stays; term = 2; lostLeader = a; broadcastsLeft = 3
+  election.lost → stays
+    says detector.topologyChanged {topology: mesh}
+    says clock.wake {id: detector:look, atMs: 1038.0789315287257}
+    peers.c = {incarnation: 1, expectedIntervalMs: 320, purpose: duty, lastAt: 960, intervalsMs: [],
+      status: trusted, probe: none}; topology = mesh; monitors = null; leader = null; lostLeader =
+      a; broadcastsLeft = 3
+`);
+
 given('a node; genesis.formed, no voters; membership.joined, no isQuiet; detector.beat, leader a; wait × 6', `
   in beating
+  membership.joined → stays
+    says wire.send {to: a, message: detector.probe}
+    says clock.wake {id: detector:look, atMs: 2538.0789315287257}
+    peers.a.lastAt = 1500; peers.a.intervalsMs = []; peers.a.status = trusted; peers.a.probe = none;
+      quietPeers = [a]
   detector.beat → stays
     says detector.cleared {peer: a}
     says clock.wake {id: detector:look, atMs: 2538.0789315287257}
@@ -425,7 +616,8 @@ given('a node; genesis.formed, no voters; membership.joined, no isQuiet; detecto
   detector.probe → stays
     says detector.cleared {peer: a}
     says clock.wake {id: detector:look, atMs: 2538.0789315287257}
-    says wire.send {to: *, message: detector.beat {term: 0, store: sb, index: 0, commit: 0}}
+    says wire.send {to: *, message: detector.beat {term: 0, store: sb, index: 0, commit: 0},
+      neededBy: [a]}
     says wire.send {to: a, message: detector.alive {for: x, index: 0, hasSentBeat: true}}
     peers.a.lastAt = 1500; peers.a.status = trusted; peers.a.probe = none
   detector.probe, wantsBeat false → stays
@@ -446,21 +638,19 @@ given('a node; genesis.formed, no voters; membership.joined, no isQuiet; detecto
     says detector.cleared {peer: a}
     says clock.wake {id: detector:look, atMs: 2538.0789315287257}
     peers.a.lastAt = 1500; peers.a.status = trusted; peers.a.probe = none
-  wire.lost, why refused → stays
-    says detector.failed {peer: a, reason: "connection refused: the process is not running, or a
-      firewall rejects it"}
-    refusedBy = [[a, 1]]
 `);
 
 given('a node; genesis.formed, no voters; membership.joined, no isQuiet, peer n0, store sn0; membership.joined, no isQuiet, peer n1, store sn1; membership.joined, no isQuiet, peer n2, store sn2; membership.joined, no isQuiet, peer n3, store sn3; membership.joined, no isQuiet, peer n4, store sn4; membership.joined, no isQuiet, peer n5, store sn5; membership.joined, no isQuiet, peer n6, store sn6; membership.joined, no isQuiet, peer n7, store sn7; membership.joined, no isQuiet, peer n8, store sn8; membership.joined, no isQuiet, peer n9, store sn9; membership.joined, no isQuiet, peer n10, store sn10; membership.joined, no isQuiet, peer n11, store sn11; membership.joined, no isQuiet, peer n12, store sn12; membership.joined, no isQuiet, peer n13, store sn13; membership.joined, no isQuiet, peer n14, store sn14', `
   in beating
   membership.joined, no isQuiet, peer n15, store sn15 → stays
+    says detector.topologyChanged {topology: ring}
     says clock.wake {id: detector:look, atMs: 1500}
     peers.n12 = null; peers.n14 = null; peers.n9 = null; peers.n0.expectedIntervalMs = 1280;
       peers.n2.expectedIntervalMs = 1280; peers.n4.expectedIntervalMs = 1280;
       peers.n13.expectedIntervalMs = 1280; peers.n10 = null; peers.n3 = null; peers.n6 = null;
-      peers.n1 = null; peers.n8 = null; peers.n5 = null; peers.n11 = null; peers.n7 = null; ring =
-      1185 characters, digest e8043a609f0863d6
+      peers.n1 = null; peers.n8 = null; peers.n5 = null; peers.n11 = null; peers.n7 = null; topology
+      = ring; monitors = [n10, n3, n6, n1]; reported = [n13, n4, n2, n0]; ring = 1185 characters,
+      digest e8043a609f0863d6
 `);
 
 given('a node; genesis.formed, no voters; membership.joined, no isQuiet, peer n0, store sn0; membership.joined, no isQuiet, peer n1, store sn1; membership.joined, no isQuiet, peer n2, store sn2; membership.joined, no isQuiet, peer n3, store sn3; membership.joined, no isQuiet, peer n4, store sn4; membership.joined, no isQuiet, peer n5, store sn5; membership.joined, no isQuiet, peer n6, store sn6; membership.joined, no isQuiet, peer n7, store sn7; membership.joined, no isQuiet, peer n8, store sn8; membership.joined, no isQuiet, peer n9, store sn9; membership.joined, no isQuiet, peer n10, store sn10; membership.joined, no isQuiet, peer n11, store sn11; membership.joined, no isQuiet, peer n12, store sn12; membership.joined, no isQuiet, peer n13, store sn13; membership.joined, no isQuiet, peer n14, store sn14; membership.joined, no isQuiet, peer n15, store sn15', `
@@ -469,37 +659,45 @@ given('a node; genesis.formed, no voters; membership.joined, no isQuiet, peer n0
     ring = 1256 characters, digest 4277cc820270a0cb
 `);
 
+given('a node; genesis.formed, no voters; membership.joined, no isQuiet, peer n0, store sn0; membership.joined, no isQuiet, peer n1, store sn1; membership.joined, no isQuiet, peer n2, store sn2; membership.joined, no isQuiet, peer n3, store sn3; membership.joined, no isQuiet, peer n4, store sn4; membership.joined, no isQuiet, peer n5, store sn5; membership.joined, no isQuiet, peer n6, store sn6; membership.joined, no isQuiet, peer n7, store sn7; membership.joined, no isQuiet, peer n8, store sn8; membership.joined, no isQuiet, peer n9, store sn9; membership.joined, no isQuiet, peer n10, store sn10; membership.joined, no isQuiet, peer n11, store sn11; membership.joined, no isQuiet, peer n12, store sn12; membership.joined, no isQuiet, peer n13, store sn13; membership.joined, no isQuiet, peer n14, store sn14; membership.joined, no isQuiet, peer n15, store sn15; membership.joined, no isQuiet, peer n16, store sn16; membership.joined, no isQuiet, peer n17, store sn17', `
+  in beating
+  membership.joined, no isQuiet, peer n18, store sn18 → stays
+    monitors = [n10, n18, n3, n6]; ring = 1398 characters, digest 82060a5636e284e0
+`);
+
 given('a node; genesis.formed, no voters; membership.joined, no isQuiet, peer n0, store sn0; membership.joined, no isQuiet, peer n1, store sn1; membership.joined, no isQuiet, peer n2, store sn2; membership.joined, no isQuiet, peer n3, store sn3; membership.joined, no isQuiet, peer n4, store sn4; membership.joined, no isQuiet, peer n5, store sn5; membership.joined, no isQuiet, peer n6, store sn6; membership.joined, no isQuiet, peer n7, store sn7; membership.joined, no isQuiet, peer n8, store sn8; membership.joined, no isQuiet, peer n9, store sn9; membership.joined, no isQuiet, peer n10, store sn10; membership.joined, no isQuiet, peer n11, store sn11; membership.joined, no isQuiet, peer n12, store sn12; membership.joined, no isQuiet, peer n13, store sn13; membership.joined, no isQuiet, peer n14, store sn14; membership.joined, no isQuiet, peer n15, store sn15; membership.joined, no isQuiet, peer n16, store sn16; membership.joined, no isQuiet, peer n17, store sn17; membership.joined, no isQuiet, peer n18, store sn18; membership.joined, no isQuiet, peer n19, store sn19; membership.joined, no isQuiet', `
   in beating
   election.elected → stays
     says wire.send {to: *, message: detector.beat {term: 1, leader: b, store: sb, index: 0, commit:
       0, view: 158267649}}
-    term = 1; leader = b
+    monitors = null; term = 1; leader = b; lostLeader = null; broadcastsLeft = 3
     beat of beating in 320 ms
 `);
 
 given('a node; genesis.formed, no voters; membership.joined, no isQuiet, peer n0, store sn0; membership.joined, no isQuiet, peer n1, store sn1; membership.joined, no isQuiet, peer n2, store sn2; membership.joined, no isQuiet, peer n3, store sn3; membership.joined, no isQuiet, peer n4, store sn4; membership.joined, no isQuiet, peer n5, store sn5; membership.joined, no isQuiet, peer n6, store sn6; membership.joined, no isQuiet, peer n7, store sn7; membership.joined, no isQuiet, peer n8, store sn8; membership.joined, no isQuiet, peer n9, store sn9; membership.joined, no isQuiet, peer n10, store sn10; membership.joined, no isQuiet, peer n11, store sn11; membership.joined, no isQuiet, peer n12, store sn12; membership.joined, no isQuiet, peer n13, store sn13; membership.joined, no isQuiet, peer n14, store sn14; membership.joined, no isQuiet, peer n15, store sn15; membership.joined, no isQuiet, peer n16, store sn16; membership.joined, no isQuiet, peer n17, store sn17; membership.joined, no isQuiet, peer n18, store sn18; membership.joined, no isQuiet, peer n19, store sn19; membership.joined, no isQuiet; election.elected', `
   in beating
-  membership.left → stays; ring = 1469 characters, digest 514700f6a89f7b1b
-  membership.doubted → stays
-    says wire.send {to: a, message: detector.probe}
-    says clock.wake {id: detector:look, atMs: 1038.0789315287257}
-    peers.a = {incarnation: 1, expectedIntervalMs: 320, purpose: doubt, lastAt: 0, intervalsMs: [],
-      status: trusted, probe: none}
-  detector.obituary → stays; says detector.failed {peer: a, reason: "a reason (reported by a)"}
+  membership.joined, peer c, store sc → stays
+    says wire.send {to: c, message: detector.probe}
+    says clock.wake {id: detector:look, atMs: 1500}
+    peers.n0 = null; peers.c = {incarnation: 1, expectedIntervalMs: 1280, purpose: duty, lastAt: 0,
+      intervalsMs: [], status: trusted, probe: none}; reported = [n13, c, n4, n2]; ring = 1604
+      characters, digest 20ffa1b34d8de562; quietPeers = [c]
+  membership.joined, peerIncarnation 2 → stays
+    ring = 1537 characters, digest 2495a387f7b669cb; quietPeers = [a]
   election.elected, leader a → stays
     says wire.send {to: a, message: detector.probe}
     says clock.wake {id: detector:look, atMs: 1038.0789315287257}
     peers.a = {incarnation: 1, expectedIntervalMs: 320, purpose: duty, lastAt: 0, intervalsMs: [],
-      status: trusted, probe: none}; leader = a
+      status: trusted, probe: none}; monitors = [n10, n18, n3, n6]; leader = a; lostLeader = b
   election.elected, leader a, term 2 → stays
     says wire.send {to: a, message: detector.probe}
     says clock.wake {id: detector:look, atMs: 1038.0789315287257}
     peers.a = {incarnation: 1, expectedIntervalMs: 320, purpose: duty, lastAt: 0, intervalsMs: [],
-      status: trusted, probe: none}; term = 2; leader = a
+      status: trusted, probe: none}; monitors = [n10, n18, n3, n6]; term = 2; leader = a; lostLeader
+      = b
   election.lost → stays
     says wire.send {to: *, message: detector.beat {term: 1, store: sb, index: 0, commit: 0}}
-    leader = null
+    monitors = [n10, n18, n3, n6]; leader = null; lostLeader = b
 `);
 
 given('a node; genesis.formed, no voters; membership.joined, no isQuiet, peer n0, store sn0; membership.joined, no isQuiet, peer n1, store sn1; membership.joined, no isQuiet, peer n2, store sn2; membership.joined, no isQuiet, peer n3, store sn3; membership.joined, no isQuiet, peer n4, store sn4; membership.joined, no isQuiet, peer n5, store sn5; membership.joined, no isQuiet, peer n6, store sn6; membership.joined, no isQuiet, peer n7, store sn7; membership.joined, no isQuiet, peer n8, store sn8; membership.joined, no isQuiet, peer n9, store sn9; membership.joined, no isQuiet, peer n10, store sn10; membership.joined, no isQuiet, peer n11, store sn11; membership.joined, no isQuiet, peer n12, store sn12; membership.joined, no isQuiet, peer n13, store sn13; membership.joined, no isQuiet, peer n14, store sn14; membership.joined, no isQuiet, peer n15, store sn15; membership.joined, no isQuiet, peer n16, store sn16; membership.joined, no isQuiet, peer n17, store sn17; membership.joined, no isQuiet, peer n18, store sn18; membership.joined, no isQuiet, peer n19, store sn19; membership.joined, no isQuiet; replica.configured', `
@@ -508,7 +706,7 @@ given('a node; genesis.formed, no voters; membership.joined, no isQuiet, peer n0
     says wire.send {to: a, message: detector.probe}
     says clock.wake {id: detector:look, atMs: 1038.0789315287257}
     peers.a = {incarnation: 1, expectedIntervalMs: 320, purpose: duty, lastAt: 0, intervalsMs: [],
-      status: trusted, probe: none}; term = 1; leader = a
+      status: trusted, probe: none}; term = 1; leader = a; lostLeader = null; broadcastsLeft = 3
 `);
 
 given('a node; genesis.formed, no voters; membership.joined, no isQuiet, peer n0, store sn0; membership.joined, no isQuiet, peer n1, store sn1; membership.joined, no isQuiet, peer n2, store sn2; membership.joined, no isQuiet, peer n3, store sn3; membership.joined, no isQuiet, peer n4, store sn4; membership.joined, no isQuiet, peer n5, store sn5; membership.joined, no isQuiet, peer n6, store sn6; membership.joined, no isQuiet, peer n7, store sn7; membership.joined, no isQuiet, peer n8, store sn8; membership.joined, no isQuiet, peer n9, store sn9; membership.joined, no isQuiet, peer n10, store sn10; membership.joined, no isQuiet, peer n11, store sn11; membership.joined, no isQuiet, peer n12, store sn12; membership.joined, no isQuiet, peer n13, store sn13; membership.joined, no isQuiet, peer n14, store sn14; membership.joined, no isQuiet, peer n15, store sn15; membership.joined, no isQuiet, peer n16, store sn16; membership.joined, no isQuiet, peer n17, store sn17; membership.joined, no isQuiet, peer n18, store sn18; membership.joined, no isQuiet, peer n19, store sn19; membership.joined, no isQuiet; replica.configured; election.elected, leader a', `
@@ -516,14 +714,15 @@ given('a node; genesis.formed, no voters; membership.joined, no isQuiet, peer n0
   election.elected → stays
     says wire.send {to: *, message: detector.beat {term: 1, leader: b, store: sb, index: 0, commit:
       0, view: 158267649}}
-    peers.a = null; leader = b
+    peers.a = null; monitors = null; leader = b; lostLeader = a
     beat of beating in 320 ms
   election.elected, term 2 → stays
     says wire.send {to: *, message: detector.beat {term: 2, leader: b, store: sb, index: 0, commit:
       0, view: 158267649}}
-    peers.a = null; term = 2; leader = b
+    peers.a = null; monitors = null; term = 2; leader = b; lostLeader = a
     beat of beating in 320 ms
-  election.lost → stays; peers.a = null; leader = null
+  election.lost → stays; peers.a = null; leader = null; lostLeader = a
+  replica.configured → stays
   wait → stays
     says wire.send {to: a, message: detector.beat {term: 1, leader: a, store: sb, index: 0, commit:
       0}}

@@ -376,9 +376,6 @@ const events = {
   },
   'membership.present, incarnation 1': { ...usual['membership.present'], incarnation: 1 },
   'membership.present, store other': { ...usual['membership.present'], store: 'other' },
-  'membership.view, from b, incarnation 3, part 8': {
-    ...usual['membership.view'], from: 'b', incarnation: 3, part: 8,
-  },
   'membership.view, from c': { ...usual['membership.view'], from: 'c' },
   'membership.view, incarnation 2': { ...usual['membership.view'], incarnation: 2 },
   'membership.view, members b': {
@@ -386,6 +383,7 @@ const events = {
     members: [{ node: 'b', incarnation: 2, store: 'sb', host: 'h', port: 1 }],
   },
   'membership.view, part 1': { ...usual['membership.view'], part: 1 },
+  'membership.view, part 8': { ...usual['membership.view'], part: 8 },
   'wire.opened, isUnicast false': { ...usual['wire.opened'], isUnicast: false },
   'wire.opened, no isUnicast': { type: 'wire.opened', host: '127.0.0.1', port: 6000 },
 };
@@ -1177,7 +1175,7 @@ given('an observer; election.elected; wire.opened; membership.announce, from b, 
     says wire.send {to: {host: 127.0.0.1, port: 6000}, message: membership.view {part: 7, members:
       []}}
     says wire.send {to: {host: 127.0.0.1, port: 6000}, message: membership.view {part: 8, members:
-      [{node: b, incarnation: 2, store: sb, host: 127.0.0.1, port: 6000}]}}
+      []}}
     says wire.send {to: {host: 127.0.0.1, port: 6000}, message: membership.view {part: 9, members:
       []}}
     says wire.send {to: {host: 127.0.0.1, port: 6000}, message: membership.view {part: 10, members:
@@ -1192,8 +1190,6 @@ given('an observer; election.elected; wire.opened; membership.announce, from b, 
       []}}
     says wire.send {to: {host: 127.0.0.1, port: 6000}, message: membership.view {part: 15, members:
       []}}
-  membership.view, from b, incarnation 3, part 8 → member.answering
-    answer of member.answering in 50 ms; no announce of member.settled
 `);
 
 given('an observer; wire.opened; membership.announce, from b, incarnation 3; wait; enrolment.refused', `
@@ -1414,6 +1410,8 @@ given('an observer; election.elected; wire.opened; membership.announce, from b, 
 given('a node; wire.opened, no isUnicast; wait × 2; genesis.formed; wait; membership.announce, asks false, no awaitsLog, no features, no isReti; election.elected, leader a', `
   in member.settled
   membership.view, part 1 → stays; says membership.doubted {peer: a}
+  membership.view, part 8 → member.answering
+    answer of member.answering in 50 ms; no announce of member.settled
   detector.beat, term 1, view 1 → stays; mismatchSinceAt = 550
   detector.obituary → member.answering
     answer of member.answering in 50 ms; no announce of member.settled

@@ -42,6 +42,7 @@ const usual = {
     type: 'detector.beat', from: 'a', group: 'g', incarnation: 1, bytes: 100, term: 1, leader: 'b',
     store: 'sa', index: 0, commit: 0,
   },
+  'detector.topologyChanged': { type: 'detector.topologyChanged', topology: 'ring' },
   'election.elected': { type: 'election.elected', leader: 'b', term: 1 },
   'election.lost': { type: 'election.lost', term: 1, reason: 'a reason' },
   'membership.joined': {
@@ -75,75 +76,14 @@ const events = {
   },
   'detector.beat, from c, store sc': { ...usual['detector.beat'], from: 'c', store: 'sc' },
   'detector.beat, store other': { ...usual['detector.beat'], store: 'other' },
+  'detector.topologyChanged, topology star': {
+    ...usual['detector.topologyChanged'], topology: 'star',
+  },
   'election.elected, leader a': { ...usual['election.elected'], leader: 'a' },
   'election.elected, term 2': { ...usual['election.elected'], term: 2 },
   'election.lost, term 2': { ...usual['election.lost'], term: 2 },
   'membership.joined, host 10.0.0.1, no isQuiet': {
     type: 'membership.joined', peer: 'a', peerIncarnation: 1, store: 'sa', host: '10.0.0.1',
-    port: 6000,
-  },
-  'membership.joined, host 10.0.0.1, no isQuiet, peer n0': {
-    type: 'membership.joined', peer: 'n0', peerIncarnation: 1, store: 'sa', host: '10.0.0.1',
-    port: 6000,
-  },
-  'membership.joined, host 10.0.0.1, no isQuiet, peer n1': {
-    type: 'membership.joined', peer: 'n1', peerIncarnation: 1, store: 'sa', host: '10.0.0.1',
-    port: 6000,
-  },
-  'membership.joined, host 10.0.0.1, no isQuiet, peer n10': {
-    type: 'membership.joined', peer: 'n10', peerIncarnation: 1, store: 'sa', host: '10.0.0.1',
-    port: 6000,
-  },
-  'membership.joined, host 10.0.0.1, no isQuiet, peer n11': {
-    type: 'membership.joined', peer: 'n11', peerIncarnation: 1, store: 'sa', host: '10.0.0.1',
-    port: 6000,
-  },
-  'membership.joined, host 10.0.0.1, no isQuiet, peer n12': {
-    type: 'membership.joined', peer: 'n12', peerIncarnation: 1, store: 'sa', host: '10.0.0.1',
-    port: 6000,
-  },
-  'membership.joined, host 10.0.0.1, no isQuiet, peer n13': {
-    type: 'membership.joined', peer: 'n13', peerIncarnation: 1, store: 'sa', host: '10.0.0.1',
-    port: 6000,
-  },
-  'membership.joined, host 10.0.0.1, no isQuiet, peer n14': {
-    type: 'membership.joined', peer: 'n14', peerIncarnation: 1, store: 'sa', host: '10.0.0.1',
-    port: 6000,
-  },
-  'membership.joined, host 10.0.0.1, no isQuiet, peer n15': {
-    type: 'membership.joined', peer: 'n15', peerIncarnation: 1, store: 'sa', host: '10.0.0.1',
-    port: 6000,
-  },
-  'membership.joined, host 10.0.0.1, no isQuiet, peer n2': {
-    type: 'membership.joined', peer: 'n2', peerIncarnation: 1, store: 'sa', host: '10.0.0.1',
-    port: 6000,
-  },
-  'membership.joined, host 10.0.0.1, no isQuiet, peer n3': {
-    type: 'membership.joined', peer: 'n3', peerIncarnation: 1, store: 'sa', host: '10.0.0.1',
-    port: 6000,
-  },
-  'membership.joined, host 10.0.0.1, no isQuiet, peer n4': {
-    type: 'membership.joined', peer: 'n4', peerIncarnation: 1, store: 'sa', host: '10.0.0.1',
-    port: 6000,
-  },
-  'membership.joined, host 10.0.0.1, no isQuiet, peer n5': {
-    type: 'membership.joined', peer: 'n5', peerIncarnation: 1, store: 'sa', host: '10.0.0.1',
-    port: 6000,
-  },
-  'membership.joined, host 10.0.0.1, no isQuiet, peer n6': {
-    type: 'membership.joined', peer: 'n6', peerIncarnation: 1, store: 'sa', host: '10.0.0.1',
-    port: 6000,
-  },
-  'membership.joined, host 10.0.0.1, no isQuiet, peer n7': {
-    type: 'membership.joined', peer: 'n7', peerIncarnation: 1, store: 'sa', host: '10.0.0.1',
-    port: 6000,
-  },
-  'membership.joined, host 10.0.0.1, no isQuiet, peer n8': {
-    type: 'membership.joined', peer: 'n8', peerIncarnation: 1, store: 'sa', host: '10.0.0.1',
-    port: 6000,
-  },
-  'membership.joined, host 10.0.0.1, no isQuiet, peer n9': {
-    type: 'membership.joined', peer: 'n9', peerIncarnation: 1, store: 'sa', host: '10.0.0.1',
     port: 6000,
   },
   'membership.joined, isQuiet false': { ...usual['membership.joined'], isQuiet: false },
@@ -176,12 +116,13 @@ const given = (moves: string, table: string) =>
 
 given('a node', `
   starts in following.rounds.waiting & following.paths.confirmed
-    host = b; hosts = []; voters = []; leader = null; missedChecks = []; checksSinceBeat = [];
-      commit = 0; timeouts = 0
+    host = b; hosts = []; voters = []; leader = null; topology = mesh; missedChecks = [];
+      checksSinceBeat = []; commit = 0; timeouts = 0
     roundInterval of following.rounds.waiting in 20000 ms
   contract.changed → stays; timing.retryMs = 500
   wire.opened → stays; host = 127.0.0.1:6000
   wire.opened, isUnicast false → stays; host = 127.0.0.1:6000
+  detector.topologyChanged → stays; topology = ring
   replica.configured → stays
     voters = [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}]
   replica.configured, index 0 → stays
@@ -219,6 +160,11 @@ given('a node', `
 given('a node; wire.opened', `
   in following.rounds.waiting & following.paths.confirmed
   wire.opened → stays
+`);
+
+given('a node; detector.topologyChanged', `
+  in following.rounds.waiting & following.paths.confirmed
+  detector.topologyChanged → stays
 `);
 
 given('a node; replica.configured', `
@@ -288,11 +234,6 @@ given('a node; election.elected; wire.lost', `
   wait → stays; missedChecks = []; checkInterval of leading.connections.checking in 1000 ms
 `);
 
-given('a node; election.elected; wire.lost, peer c', `
-  in leading.connections.checking & leading.log.committed
-  timekeeper.ask, from c, local 0 1 → stays
-`);
-
 given('a node; election.elected; replica.appended, matched 1', `
   in leading.connections.checking & leading.log.committing
   replica.appended, matched 1 → stays
@@ -327,6 +268,39 @@ given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no
     checkInterval of following.paths.probing in 1000 ms
 `);
 
+given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no isQuiet; detector.topologyChanged, topology star', `
+  in following.rounds.waiting & following.paths.confirmed
+  wait → following.paths.probing
+    missedChecks = [[a, 4]]; checksSinceBeat = [[a, 0]]
+    roundInterval of following.rounds.waiting in 20000 ms; checkInterval of following.paths.probing
+      in 1000 ms
+`);
+
+given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no isQuiet; detector.topologyChanged, topology star; wait', `
+  in following.rounds.waiting & following.paths.probing
+  membership.left → stays; hosts = []; missedChecks = []; checksSinceBeat = []
+  election.elected → leading.connections.checking & leading.log.committed
+    leader = b; missedChecks = []; checksSinceBeat = []
+    checkInterval of leading.connections.checking in 1000 ms; no roundInterval of
+      following.rounds.waiting; no checkInterval of following.paths.probing
+  election.elected, leader a → stays; leader = a; missedChecks = []
+  wire.lost → stays
+  wire.lost, why refused → stays
+  wire.lost, peer c → stays
+  detector.alive, from a → stays; missedChecks = []
+  detector.alive → stays
+  detector.alive, no for, from a → stays; missedChecks = []
+  detector.alive, from a, index 0 → stays; missedChecks = []
+  detector.alive, from a, hasSentBeat false → stays; missedChecks = []; checksSinceBeat = []
+  detector.beat → stays; checksSinceBeat = []
+  detector.beat, store other → stays; checksSinceBeat = []
+  detector.beat, from c, store sc → stays
+  wait → stays
+    says wire.send {to: a, message: detector.probe {wantsBeat: true}}
+    missedChecks = [[a, 5]]; checksSinceBeat = [[a, 1]]
+    checkInterval of following.paths.probing in 1000 ms
+`);
+
 given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no isQuiet; election.elected; wait × 3', `
   in leading.connections.checking & leading.log.committed
   wait → stays
@@ -354,19 +328,11 @@ given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no
     checkInterval of leading.connections.checking in 1000 ms; no roundInterval of
       following.rounds.waiting; no checkInterval of following.paths.probing
   election.elected, leader a → stays; says progress.cleared {peer: a}; leader = a; missedChecks = []
-  wire.lost → stays
-  wire.lost, why refused → stays
-  wire.lost, peer c → stays
   detector.alive, from a → stays; says progress.cleared {peer: a}; missedChecks = []
-  detector.alive → stays
-  detector.alive, no for, from a → stays; says progress.cleared {peer: a}; missedChecks = []
-  detector.alive, from a, index 0 → stays; says progress.cleared {peer: a}; missedChecks = []
   detector.alive, from a, hasSentBeat false → stays
     says progress.cleared {peer: a}
     missedChecks = []
-  detector.beat → stays
   detector.beat, store other → stays
-  detector.beat, from c, store sc → stays
   wait → stays
     says wire.send {to: a, message: detector.probe}
     checkInterval of following.paths.probing in 1000 ms
@@ -383,16 +349,6 @@ given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no
   wait → following.paths.confirmed; no checkInterval of following.paths.probing
 `);
 
-given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no isQuiet; wait × 6; detector.alive, from a; wait', `
-  in following.rounds.waiting & following.paths.confirmed
-  wire.lost → following.paths.probing
-    missedChecks = [[a, 4]]
-    checkInterval of following.paths.probing in 1000 ms
-  wire.lost, why refused → following.paths.probing
-    missedChecks = [[a, 4]]
-    checkInterval of following.paths.probing in 1000 ms
-`);
-
 given('a node; election.elected; replica.appended, matched 2; wait × 8', `
   in leading.connections.checking & leading.log.committing
   wait → stays; checkInterval of leading.connections.checking in 1000 ms
@@ -406,6 +362,16 @@ given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no
       fails; check the firewalls of both hosts, and the MTU"}
     missedChecks = [[a, 9]]; checksSinceBeat = []
     checkInterval of leading.connections.checking in 1000 ms
+`);
+
+given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no isQuiet; wait × 6; membership.left; wait; membership.joined', `
+  in following.rounds.waiting & following.paths.confirmed
+  wire.lost → following.paths.probing
+    missedChecks = [[a, 4]]
+    checkInterval of following.paths.probing in 1000 ms
+  wire.lost, why refused → following.paths.probing
+    missedChecks = [[a, 4]]
+    checkInterval of following.paths.probing in 1000 ms
 `);
 
 given('a node; election.elected; replica.appended, matched 2; wait × 9', `
@@ -438,29 +404,4 @@ given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no
 given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no isQuiet; election.elected; wait × 9; membership.joined, peer c, store sc; wait', `
   in leading.connections.checking & leading.log.committed
   detector.beat, from c, store sc → stays; checksSinceBeat = []
-`);
-
-given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no isQuiet; membership.joined, host 10.0.0.1, no isQuiet, peer n0; membership.joined, host 10.0.0.1, no isQuiet, peer n1; membership.joined, host 10.0.0.1, no isQuiet, peer n2; membership.joined, host 10.0.0.1, no isQuiet, peer n3; membership.joined, host 10.0.0.1, no isQuiet, peer n4; membership.joined, host 10.0.0.1, no isQuiet, peer n5; membership.joined, host 10.0.0.1, no isQuiet, peer n6; membership.joined, host 10.0.0.1, no isQuiet, peer n7; membership.joined, host 10.0.0.1, no isQuiet, peer n8; membership.joined, host 10.0.0.1, no isQuiet, peer n9; membership.joined, host 10.0.0.1, no isQuiet, peer n10; membership.joined, host 10.0.0.1, no isQuiet, peer n11; membership.joined, host 10.0.0.1, no isQuiet, peer n12; membership.joined, host 10.0.0.1, no isQuiet, peer n13; membership.joined, host 10.0.0.1, no isQuiet, peer n14; membership.joined, host 10.0.0.1, no isQuiet, peer n15', `
-  in following.rounds.waiting & following.paths.confirmed
-  wait → following.paths.probing
-    missedChecks = [[a, 4]]; checksSinceBeat = [[a, 0]]
-    roundInterval of following.rounds.waiting in 20000 ms; checkInterval of following.paths.probing
-      in 1000 ms
-`);
-
-given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no isQuiet; membership.joined, host 10.0.0.1, no isQuiet, peer n0; membership.joined, host 10.0.0.1, no isQuiet, peer n1; membership.joined, host 10.0.0.1, no isQuiet, peer n2; membership.joined, host 10.0.0.1, no isQuiet, peer n3; membership.joined, host 10.0.0.1, no isQuiet, peer n4; membership.joined, host 10.0.0.1, no isQuiet, peer n5; membership.joined, host 10.0.0.1, no isQuiet, peer n6; membership.joined, host 10.0.0.1, no isQuiet, peer n7; membership.joined, host 10.0.0.1, no isQuiet, peer n8; membership.joined, host 10.0.0.1, no isQuiet, peer n9; membership.joined, host 10.0.0.1, no isQuiet, peer n10; membership.joined, host 10.0.0.1, no isQuiet, peer n11; membership.joined, host 10.0.0.1, no isQuiet, peer n12; membership.joined, host 10.0.0.1, no isQuiet, peer n13; membership.joined, host 10.0.0.1, no isQuiet, peer n14; membership.joined, host 10.0.0.1, no isQuiet, peer n15; wait', `
-  in following.rounds.waiting & following.paths.probing
-  membership.left → stays
-    hosts = 342 characters, digest c206c034c10cb67d; missedChecks = []; checksSinceBeat = []
-  election.elected → leading.connections.checking & leading.log.committed
-    leader = b; missedChecks = []; checksSinceBeat = []
-    checkInterval of leading.connections.checking in 1000 ms; no roundInterval of
-      following.rounds.waiting; no checkInterval of following.paths.probing
-  detector.alive, from a, hasSentBeat false → stays; missedChecks = []; checksSinceBeat = []
-  detector.beat → stays; checksSinceBeat = []
-  detector.beat, store other → stays; checksSinceBeat = []
-  wait → stays
-    says wire.send {to: a, message: detector.probe {wantsBeat: true}}
-    missedChecks = [[a, 5]]; checksSinceBeat = [[a, 1]]
-    checkInterval of following.paths.probing in 1000 ms
 `);

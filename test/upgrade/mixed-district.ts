@@ -18,6 +18,8 @@ export class MixedDistrict {
   readonly nodes = new Map<number, Process>();
   /** All lamp drivers that each host has run, oldest first. */
   readonly drivers = new Map<number, Process[]>(HOSTS.map((host) => [host, []]));
+  /** Further options of every node, gateway and command, such as `--peers`. */
+  networkOptions: readonly string[] = [];
   #planCount = 0;
 
   readonly #keys: KeyKind;
@@ -53,7 +55,8 @@ export class MixedDistrict {
   /** Runs a command, and returns its exit code followed by its output. */
   async run(build: Release, words: string, file = 'town.json'): Promise<string> {
     const key = this.#keys === 'shared' ? 'town.operator.key' : 'admin.key';
-    const command = this.launch(build, `${words} ${file} --key-file ${key}`);
+    const options = ['--key-file', key, ...this.networkOptions].join(' ');
+    const command = this.launch(build, `${words} ${file} ${options}`);
     return `${await command.ended(COMMAND_MS)} ${command.stdout}${command.stderr}`;
   }
 
@@ -63,7 +66,8 @@ export class MixedDistrict {
   }
 
   launchNode(host: number, build: Release, file = 'town.json'): Process {
-    const node = this.#launchAt(host, build, `node ${file} n${host} --data n${host} --lamps own`);
+    const words = [`node ${file} n${host} --data n${host} --lamps own`, ...this.networkOptions];
+    const node = this.#launchAt(host, build, words.join(' '));
     this.nodes.set(host, node);
     return node;
   }

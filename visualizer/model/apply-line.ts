@@ -256,6 +256,9 @@ const applyLocalEvent = (district: DistrictView, line: LineOf<'fact'>, event: Fa
       });
       return;
     }
+    case 'detector.topologyChanged':
+      updateNode(district, line, () => ({ topology: event.topology }));
+      return;
     case 'genesis.formed':
       updateNode(district, line, () => ({ group: event.group }));
       return;
@@ -430,7 +433,7 @@ const applyObservation = (
   district: DistrictView,
   { kind: _, by: __, t: ___, ...seen }: LineOf<'seen'>,
 ): void => {
-  const { node, standing, leader, modeReason: reason, ...reported } = seen;
+  const { node, standing, leader, phi, modeReason: reason, ...reported } = seen;
   if (standing === 'gone') {
     updateNode(district, { node }, (current) => resetNodeView(current, 'down'));
     return;
@@ -443,7 +446,15 @@ const applyObservation = (
     // The observer repeats the last heartbeat, which is older than the node's own journal.
     const isOutdated = hasOwnJournal(current) && (reported.term ?? 0) <= current.term;
     const own = { term: current.term, leader: current.leader, commit: current.commit };
-    return { ...markRunning(current), ...reported, ...control, leader, ...(isOutdated && own) };
+    return {
+      ...markRunning(current),
+      ...reported,
+      ...control,
+      leader,
+      phi,
+      isObserved: true,
+      ...(isOutdated && own),
+    };
   });
 };
 

@@ -13,6 +13,7 @@
 import type { DistrictAlarm } from '../../protocol/alarms.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Command, Voter } from '../../protocol/cluster/log-commands.ts';
+import type { Topology } from '../../protocol/cluster/membership-messages.ts';
 import type { Order } from '../../protocol/cluster/operator-orders.ts';
 import { describeMode, type ModeReport } from '../../protocol/control-mode.ts';
 import { digestOf } from '../../protocol/digest.ts';
@@ -120,6 +121,10 @@ export interface NodeView {
    * as `greenwave watch`.
    */
   readonly phi: number | undefined;
+  /** Whom the node monitors. Journals of 0.10.0 always leave it at `mesh`. */
+  readonly topology: Topology;
+  /** True if an observer has reported the node. */
+  readonly isObserved: boolean;
   readonly view: ReadonlyMap<string, PeerView>;
   /** The peers that have left `view` and not returned. */
   readonly departures: ReadonlyMap<string, PeerDeparture>;
@@ -278,6 +283,8 @@ export const createNodeView = (node: string, intersection: string | undefined): 
   groupAheadMs: undefined,
   planAheadMs: undefined,
   phi: undefined,
+  topology: 'mesh',
+  isObserved: false,
   view: new Map(),
   departures: new Map(),
   machines: {},

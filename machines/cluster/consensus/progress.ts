@@ -6,7 +6,8 @@
  *
  * - The leader exchanges TCP messages with no majority of the voters. A follower's periodic time
  *   request proves one direction, and the transport reports a failure of the other, so a healthy
- *   cluster sends nothing extra. A peer for which either is in doubt is probed until it responds.
+ *   cluster sends nothing extra. That is why time requests do not travel in heartbeats. A peer for
+ *   which either is in doubt is probed until it responds.
  * - Entries stay uncommitted, for example because the leader's disk hangs. The timeout doubles each
  *   time that it expires, so that a cluster in which every disk is slow still keeps a leader.
  *
@@ -16,7 +17,7 @@
  * An election uses paths that a leader never does: a datagram from the candidate to each voter, and
  * TCP back. So a voter that does not lead checks both protocols with the other voters in rounds, and
  * reports a broken path in the same way. Such a report has no effect on elections or membership. A
- * round uses probes, to which every node responds. Followers of a large cluster multicast no
+ * round uses probes, to which every node responds. Followers in a star or a ring multicast no
  * heartbeats, so there the probe asks for one, and an ack that promises none ends the check.
  *
  * Safety is not affected, because a leader may step down at any time. In a large cluster only the
@@ -25,7 +26,7 @@
 import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
-import { ALL_TO_ALL_MAX } from '../../../protocol/cluster/membership-messages.ts';
+import type { Topology } from '../../../protocol/cluster/membership-messages.ts';
 import type { Send } from '../../../protocol/cluster/requests.ts';
 import type { Timing } from '../../../protocol/district/timing.ts';
 import { type Pairs, valueAt, withoutPair, withPair } from '../../collections/immutable-map.ts';
@@ -57,6 +58,7 @@ export interface Context extends ProgressInput {
   readonly hosts: Pairs<string>;
   readonly voters: readonly Voter[];
   readonly leader: string | null;
+  readonly topology: Topology;
   /** For each checked peer, the number of checks since TCP was last known to work. */
   readonly missedChecks: Pairs<number>;
   /** For each peer that TCP reaches, the number of checks since its last heartbeat. */
@@ -70,7 +72,7 @@ export type Events =
   | InboundMessageOf<'timekeeper.ask' | 'detector.alive' | 'detector.beat'>
   | FactOf<'wire.opened' | 'wire.lost' | 'membership.joined' | 'membership.left'>
   | FactOf<'election.elected' | 'election.lost' | 'contract.changed'>
-  | FactOf<'replica.configured' | 'replica.appended'>;
+  | FactOf<'replica.configured' | 'replica.appended' | 'detector.topologyChanged'>;
 
 const formatAddress = ({ host, port }: { host: string; port: number }): string => `${host}:${port}`;
 
@@ -88,7 +90,8 @@ const formatUnreachableVoters = (context: Context): string =>
 const hasVote = ({ voters }: Context, peer: string): boolean =>
   voters.some(({ node }) => node === peer);
 
-const isSmall = ({ hosts }: Context): boolean => hosts.length < ALL_TO_ALL_MAX;
+/** In a ring, the leader checks only the voters, and receives their heartbeats over TCP. */
+const checksAllPeers = ({ topology }: Context): boolean => topology !== 'ring';
 
 const awaitsBeat = ({ checksSinceBeat }: Context, peer: string): boolean =>
   valueAt(checksSinceBeat, peer) !== undefined;
@@ -96,19 +99,22 @@ const awaitsBeat = ({ checksSinceBeat }: Context, peer: string): boolean =>
 /** The leader checks its peers all the time, and a follower only those that are in doubt. */
 const isChecked = (context: Context, peer: string): boolean =>
   context.leader === context.id
-    ? isSmall(context) || hasVote(context, peer) || isUnreachable(context, peer)
+    ? checksAllPeers(context) || hasVote(context, peer) || isUnreachable(context, peer)
     : valueAt(context.missedChecks, peer) !== undefined;
 
 /** A peer that is about to be reported for TCP is not also reported for UDP. */
 const expectsBeats = (context: Context, peer: string): boolean =>
-  (context.leader === context.id ? isSmall(context) : awaitsBeat(context, peer)) &&
+  (context.leader === context.id ? checksAllPeers(context) : awaitsBeat(context, peer)) &&
   (valueAt(context.missedChecks, peer) ?? 0) < UNREACHABLE_CHECKS - 1;
 
 const withProbing = (missedChecks: Pairs<number>, peer: string): Pairs<number> =>
   withPair(missedChecks, peer, Math.max(valueAt(missedChecks, peer) ?? 0, SILENT_CHECKS_MAX + 1));
 
 const wantsBeat = (context: Context, peer: string): boolean =>
-  !isSmall(context) && peer !== context.leader && awaitsBeat(context, peer);
+  context.topology !== 'mesh' &&
+  context.leader !== context.id &&
+  peer !== context.leader &&
+  awaitsBeat(context, peer);
 
 const buildProbe = (context: Context, to: string): Send => ({
   type: 'wire.send',
@@ -301,6 +307,7 @@ export const progressMachine = setup({
     hosts: [],
     voters: [],
     leader: null,
+    topology: 'mesh',
     missedChecks: [],
     checksSinceBeat: [],
     commit: 0,
@@ -315,6 +322,10 @@ export const progressMachine = setup({
     'wire.opened': {
       description: "Records this node's address.",
       actions: assign({ host: ({ event }) => formatAddress(event) }),
+    },
+    'detector.topologyChanged': {
+      description: 'Records whose heartbeats arrive without a request.',
+      actions: assign({ topology: ({ event }) => event.topology }),
     },
     'replica.configured': {
       description: 'Records the voter set.',

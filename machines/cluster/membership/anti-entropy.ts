@@ -8,6 +8,9 @@
  * is itself missing from the leader's view announces itself. The leader's view can also be wrong:
  * if other nodes copy a dead peer from it, that peer's monitors mark it as failed again.
  *
+ * An observer is in no node's view, and learns of failures from dead notices. It repairs its view in
+ * the same way, but only with a quiet leader, because any other rejects the request.
+ *
  * Rejected alternative: sending the whole view on every mismatch.
  */
 import type { Emitted, InboundMessageOf } from '../../../protocol/cluster/event.ts';
@@ -29,6 +32,7 @@ export const shouldCompareViews = (
   event.view !== undefined &&
   event.from === context.leader &&
   event.from !== context.id &&
+  (!context.isObserver || valueAt(context.view, event.from)?.isQuiet === true) &&
   (context.mismatchSinceAt !== null || event.view !== expectedChecksum(context, event.from));
 
 /** True if this node is missing from the leader's membership view. */
@@ -36,6 +40,7 @@ export const isMissingFromLeaderView = (
   context: Context,
   event: InboundMessageOf<'membership.view'>,
 ): boolean =>
+  !context.isObserver &&
   event.from === context.leader &&
   event.part === partOf(context.id) &&
   !event.members.some(
@@ -112,14 +117,17 @@ export const mergeView = (context: Context, event: InboundMessageOf<'membership.
  * Each node's checksum excludes the node itself, so the leader's entry is removed and this node's
  * entry is added.
  */
-const expectedChecksum = (context: Context, leader: string): number =>
-  (checksumWithout(context, leader) + entryOf(context.id, context.incarnation).checksum) >>> 0;
+const expectedChecksum = (context: Context, leader: string): number => {
+  const own = context.isObserver ? 0 : entryOf(context.id, context.incarnation).checksum;
+  return (checksumWithout(context, leader) + own) >>> 0;
+};
 
-/** Returns all nodes in the membership view, including this node. */
+/** Returns all nodes in the membership view, including this node unless it is an observer. */
 const membersOf = (context: Context) => {
   const { id: node, incarnation, store, address, view } = context;
   const { host = '', port = 0 } = address ?? {};
   const others = view.map(([name, peer]) => ({ node: name, ...peer }));
+  if (context.isObserver) return others;
   return [
     { node, incarnation, store, host, port, ...(isQuiet(context) && { isQuiet: true }) },
     ...others,
@@ -136,5 +144,7 @@ const ringEntriesOf = (context: Context) =>
  */
 const mismatchToleranceMs = (context: Context): number => {
   const { retryMs, announceMs } = context.timing;
+  // Most observers are commands, which end before they would need the whole view.
+  if (context.isObserver) return announceMs;
   return retryMs + announceMs * jitterOf(context.id) * (sizeOf(context) / VIEW_MAX);
 };

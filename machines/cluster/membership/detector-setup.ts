@@ -12,6 +12,7 @@ import {
   valueAt,
   withKey,
   withoutKey,
+  withoutPair,
   withPair,
 } from '../../collections/immutable-map.ts';
 import { isVoter } from '../consensus/quorum.ts';
@@ -26,15 +27,7 @@ import {
   scheduleNextCheck,
   withDeadNotice,
 } from './monitor-assignment.ts';
-import {
-  computeChecksum,
-  entryOf,
-  findEntry,
-  isSmall,
-  monitorsOf,
-  withEntry,
-  withoutEntry,
-} from './monitor-ring.ts';
+import { computeChecksum, entryOf, findEntry, withEntry, withoutEntry } from './monitor-ring.ts';
 import { stepPeer } from './peer.ts';
 import { phiAfter } from './phi-accrual.ts';
 import { intervalStatsOf, type MonitoredPeer, nextDeadline } from './suspicion.ts';
@@ -43,6 +36,8 @@ import { intervalStatsOf, type MonitoredPeer, nextDeadline } from './suspicion.t
 const INTERVAL_WINDOW_SIZE = 32;
 /** A timer that fires more than this late indicates that the local event loop stalled. */
 const STALL_THRESHOLD_MS = 200;
+/** Number of heartbeats of a star's follower that also go to peers other than the leader. */
+const EXTRA_HEARTBEATS = 3;
 /** Minimum delay before the next timeout check, in case rounding puts a deadline in the past. */
 const MIN_CHECK_DELAY_MS = 1;
 
@@ -50,6 +45,7 @@ export interface DetectorInput {
   readonly id: string;
   readonly store: string;
   readonly timing: Timing;
+  readonly isObserver?: boolean;
 }
 
 export interface Context extends DetectorInput, MonitoringState {
@@ -65,6 +61,12 @@ export interface Context extends DetectorInput, MonitoringState {
   readonly cannotWrite?: boolean;
   /** The peers whose last heartbeat reported a stalled store. */
   readonly stalledPeers?: readonly string[];
+  /** In a star: how many more heartbeats go to all, because this node's leader or store changed. */
+  readonly broadcastsLeft?: number;
+  /** In a star: how many more heartbeats go to each peer that does not follow this node's leader. */
+  readonly repliesLeft?: Pairs<number>;
+  /** In a star: the dead notices that are repeated with the next heartbeat, by their subject. */
+  readonly notices?: Pairs<Send>;
 }
 
 type LivenessEvent = InboundMessageOf<(typeof LIVENESS_EVENTS)[number]>;
@@ -82,7 +84,7 @@ export type Events =
   | FactOf<'membership.joined' | 'membership.left' | 'membership.doubted'>
   | FactOf<'election.advanced' | 'election.elected' | 'election.lost'>
   | FactOf<'replica.appended' | 'replica.configured' | 'contract.changed'>
-  | FactOf<'storage.stalled' | 'storage.resumed'>;
+  | FactOf<'storage.stalled' | 'storage.resumed' | 'wire.opened'>;
 
 /** Returns the peer whose liveness this event proves, if this node monitors that incarnation. */
 const findMonitoredPeer = ({ peers }: Context, event: LivenessEvent): string | undefined => {
@@ -182,6 +184,23 @@ const buildHeartbeat = (to: string, context: Context): Send => {
   };
 };
 
+/** True if this node sends its heartbeats only to the leader. */
+const isStarFollower = ({ topology, monitors }: Context): boolean =>
+  topology === 'star' && monitors !== null;
+
+/** Datagrams can be lost, and only the leader of a star reports a failure. */
+const withRepetition = ({ topology, notices = [] }: Context, outputs: readonly Emitted[]) => {
+  const added = outputs.flatMap((output) =>
+    output.type === 'wire.send' && output.message.type === 'detector.obituary'
+      ? [[output.message.peer, output] as const]
+      : [],
+  );
+  return topology === 'star' && added.length > 0 ? { notices: [...notices, ...added] } : undefined;
+};
+
+const withoutQuietPeer = ({ quietPeers = [] }: Context, peer: string): string[] =>
+  quietPeers.filter((other) => other !== peer);
+
 export const detectorSetup = setup({
   types: {} as { input: DetectorInput; context: Context; events: Events; emitted: Emitted },
   delays: { beat: ({ context }) => context.timing.beatMs },
@@ -201,7 +220,8 @@ export const detectorSetup = setup({
      * True if this node is the leader of a large cluster. Such a leader must multicast a final
      * heartbeat when it steps down, so that all nodes are notified.
      */
-    mustAnnounceStepDown: ({ context }) => context.leader === context.id && !isSmall(context.ring),
+    mustAnnounceStepDown: ({ context }) =>
+      context.leader === context.id && context.topology === 'ring',
     isSelfElected: ({ context, event }) => {
       assertEvent(event, 'election.elected');
       return event.leader === context.id;
@@ -209,16 +229,25 @@ export const detectorSetup = setup({
   },
   actions: {
     sendHeartbeat: enqueueActions(({ context, enqueue }) => {
-      const { id, ring, leader, nextMonitorIndex } = context;
-      if (isSmall(ring) || leader === id) {
-        enqueue.emit(buildHeartbeat(ALL, context));
-        return;
+      const { topology, monitors, leader, nextMonitorIndex, notices = [] } = context;
+      for (const [, notice] of notices) enqueue.emit(notice);
+      if (notices.length > 0) enqueue.assign({ notices: [] });
+      if (monitors === null) return enqueue.emit(buildHeartbeat(ALL, context));
+      if (topology === 'star') {
+        const { broadcastsLeft = 0, repliesLeft = [], cannotWrite } = context;
+        const neededBy = [...monitors, ...repliesLeft.map(([peer]) => peer)];
+        const isForAll = broadcastsLeft > 0 || cannotWrite;
+        enqueue.emit({ ...buildHeartbeat(ALL, context), ...(!isForAll && { neededBy }) });
+        if (broadcastsLeft === 0 && repliesLeft.length === 0) return;
+        return enqueue.assign({
+          broadcastsLeft: Math.max(0, broadcastsLeft - 1),
+          repliesLeft: repliesLeft.flatMap(([peer, left]) => (left > 1 ? [[peer, left - 1]] : [])),
+        });
       }
       // The leader must also know whether it may promote a learner whose store has stalled.
       const sendsToLeader =
         leader !== null && (isVoter(context) || context.cannotWrite !== undefined);
       if (sendsToLeader) enqueue.emit(buildHeartbeat(leader, context));
-      const monitors = monitorsOf(ring, id);
       const monitor = monitors[nextMonitorIndex % monitors.length] as string;
       enqueue.assign({ nextMonitorIndex: (nextMonitorIndex + 1) % monitors.length });
       if (sendsToLeader && monitor === leader) return;
@@ -231,25 +260,48 @@ export const detectorSetup = setup({
       assertEvent(event, 'membership.joined');
       const { peer, peerIncarnation, at: now } = event;
       const ring = withEntry(context.ring, entryOf(peer, peerIncarnation));
-      const { peers, outputs } = reassignMonitoredPeers(
-        { ...context, ring, peers: withoutKey(context.peers, peer) },
+      const quietPeers = [...withoutQuietPeer(context, peer), ...(event.isQuiet ? [peer] : [])];
+      const { changes, outputs } = reassignMonitoredPeers(
+        { ...context, ring, quietPeers, peers: withoutKey(context.peers, peer) },
         now,
       );
-      enqueue.assign({ ring, peers, ...withoutStalledPeer(context, peer) });
+      enqueue.assign({
+        ...changes,
+        ring,
+        quietPeers,
+        ...withoutStalledPeer(context, peer),
+        ...(context.notices && { notices: withoutPair(context.notices, peer) }),
+      });
+      // Opens the connection that the next election may need.
+      if (context.topology === 'star') enqueue.emit(buildProbe(peer));
       for (const output of outputs) enqueue.emit(output);
     }),
     removePeer: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'membership.left');
-      const ring = withoutEntry(context.ring, event.peer);
-      const remaining = { ...context, ring, peers: withoutKey(context.peers, event.peer) };
-      const { peers, outputs } = reassignMonitoredPeers(remaining, event.at);
-      enqueue.assign({ ring, peers, ...withoutStalledPeer(context, event.peer) });
+      const { peer, at: now } = event;
+      const ring = withoutEntry(context.ring, peer);
+      const quietPeers = withoutQuietPeer(context, peer);
+      const remaining = { ...context, ring, quietPeers, peers: withoutKey(context.peers, peer) };
+      const { changes, outputs } = reassignMonitoredPeers(remaining, now);
+      enqueue.assign({ ...changes, ring, quietPeers, ...withoutStalledPeer(context, peer) });
       for (const output of outputs) enqueue.emit(output);
+    }),
+    recordTransport: enqueueActions(({ event, enqueue }) => {
+      assertEvent(event, 'wire.opened');
+      if (event.isUnicast) enqueue.assign({ isUnicast: true });
+    }),
+    /** A peer without this node's leader monitors everybody, so it needs this node's heartbeats. */
+    scheduleReplies: enqueueActions(({ context, event, enqueue }) => {
+      assertEvent(event, 'detector.beat');
+      const { leader, ring, repliesLeft = [] } = context;
+      if (!isStarFollower(context) || event.leader === leader || !findEntry(ring, event.from))
+        return;
+      enqueue.assign({ repliesLeft: withPair(repliesLeft, event.from, EXTRA_HEARTBEATS) });
     }),
     recordOwnStore: enqueueActions(({ context: { id: peer, store }, event, enqueue }) => {
       assertEvent(event, ['storage.stalled', 'storage.resumed']);
       const canWrite = event.type === 'storage.resumed';
-      enqueue.assign({ cannotWrite: !canWrite });
+      enqueue.assign({ cannotWrite: !canWrite, broadcastsLeft: EXTRA_HEARTBEATS });
       enqueue.emit({ type: 'detector.storeChanged', peer, store, canWrite });
     }),
     recordPeerStore: enqueueActions(({ context, event, enqueue }) => {
@@ -265,7 +317,7 @@ export const detectorSetup = setup({
     applyTiming: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'contract.changed');
       const { timing } = event;
-      const { peers } = reassignMonitoredPeers({ ...context, timing }, event.at);
+      const { peers } = reassignMonitoredPeers({ ...context, timing }, event.at).changes;
       enqueue.assign({ timing, peers });
       // Never schedule the check in the past, because a late timer is interpreted as a local stall.
       for (const output of scheduleNextCheck({ timing, peers }, event.at)) enqueue.emit(output);
@@ -278,8 +330,10 @@ export const detectorSetup = setup({
       assertEvent(event, ['election.elected', 'election.lost']);
       const isElected = event.type === 'election.elected';
       const [leader, term] = isElected ? [event.leader, event.term] : [null, context.term];
-      const { peers, outputs } = reassignMonitoredPeers({ ...context, leader }, event.at);
-      enqueue.assign({ leader, term, peers });
+      const lostLeader = context.leader ?? context.lostLeader ?? null;
+      const next = { ...context, leader, lostLeader };
+      const { changes, outputs } = reassignMonitoredPeers(next, event.at);
+      enqueue.assign({ leader, lostLeader, term, broadcastsLeft: EXTRA_HEARTBEATS, ...changes });
       for (const output of outputs) enqueue.emit(output);
     }),
     /** Probes a peer that is missing from the leader's membership view. */
@@ -324,7 +378,7 @@ export const detectorSetup = setup({
       const { peers, outputs } = isLate
         ? { peers: compensateForStall(context, lateMs, event.at), outputs: [] }
         : checkTimeouts(context, event.at);
-      if (peers !== context.peers) enqueue.assign({ peers });
+      if (peers !== context.peers) enqueue.assign({ peers, ...withRepetition(context, outputs) });
       for (const output of outputs) enqueue.emit(output);
       const soonestMs = event.at + (isLate ? timing.beatMs : MIN_CHECK_DELAY_MS);
       for (const wake of scheduleNextCheck({ timing, peers }, soonestMs)) enqueue.emit(wake);
@@ -347,8 +401,11 @@ export const detectorSetup = setup({
       const phi = record
         ? Math.max(0, phiAfter(event.at - record.lastAt, intervalStatsOf(context.timing, record)))
         : 0;
-      const { outputs } = stepPeer(context, peer, { type: 'peer.refused', phi });
-      for (const output of withDeadNotice(context, outputs)) enqueue.emit(output);
+      const step = stepPeer(context, peer, { type: 'peer.refused', phi });
+      const outputs = withDeadNotice(context, step.outputs);
+      const repetition = withRepetition(context, outputs);
+      if (repetition) enqueue.assign(repetition);
+      for (const output of outputs) enqueue.emit(output);
     }),
     /** Passes a monitor's failure notification to the peer's statechart. */
     handleDeadNotice: enqueueActions(({ context, event, enqueue }) => {
@@ -365,7 +422,8 @@ export const detectorSetup = setup({
     }),
     sendProbeAck: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'detector.probe');
-      if (event.wantsBeat) enqueue.emit(buildHeartbeat(ALL, context));
+      if (event.wantsBeat)
+        enqueue.emit({ ...buildHeartbeat(ALL, context), neededBy: [event.from] });
       const message = {
         type: 'detector.alive' as const,
         ...(event.for && { for: event.for }),

@@ -8,12 +8,18 @@
  *   refused it, and further refusals are left to `progress.ts`. So are refusals between two voters
  *   that follow a leader, as long as the peer's heartbeats arrive.
  *
- * In a small cluster, heartbeats are all-to-all and each node assesses every peer independently. In
- * a large cluster (more than `ALL_TO_ALL_MAX` live nodes), a node sends heartbeats at the same rate
- * but round-robin to a few monitors, so that its traffic does not grow with the district. Voters
- * also send heartbeats to the leader for its quorum check, and the leader multicasts its own.
+ * `heartbeat-plan.ts` says who monitors whom. In a *mesh*, each node assesses every peer
+ * independently. In a *ring*, a node sends heartbeats at the same rate but round-robin to a few
+ * monitors, so that its traffic does not grow with the district. Voters also send heartbeats to the
+ * leader for its quorum check, and the leader multicasts its own.
  *
- * A monitor that declares a peer failed multicasts a dead notice (`detector.obituary`). The other
+ * In a *star*, a follower exchanges heartbeats only with the leader. It also replies to the
+ * heartbeats of a peer that has lost the leader, because that peer is back in a mesh. Its first
+ * heartbeats under a new leader, and those about its store, go to all, so that nobody keeps an
+ * outdated one. A node that fails with the leader is monitored from the loss of that leader on, and
+ * is therefore declared failed within `leaderSilenceMs` + T_hb.
+ *
+ * In a ring or a star, a monitor that declares a peer failed multicasts a dead notice. The other
  * nodes then also mark the peer as failed, unless they have recently received a message from it. A
  * live node that receives its own dead notice refutes it with an announcement and is readmitted. A
  * monitor that receives no messages from any peer sends no dead notice, because it is probably
@@ -25,8 +31,8 @@
  * acknowledged, and the peer does not fail.
  *
  * One heartbeat serves three purposes: it proves liveness, it is the leader's heartbeat for
- * election and log replication, and it reports each voter's last log index to the leader. Unicast
- * heartbeats use TCP, because a monitor receives few of them, packet loss then shows up as a delay,
+ * election and log replication, and it reports each voter's last log index to the leader. In a
+ * ring, they use TCP, because a monitor receives few of them, packet loss then shows up as a delay,
  * and a connection reset is the earliest evidence of a crash.
  *
  * The heartbeat also states whether the sender's store can write. A node that cannot stays in the
@@ -63,6 +69,9 @@ export const detectorMachine = detectorSetup.createMachine({
   context: ({ input }) => ({
     ...input,
     peers: {},
+    topology: 'mesh',
+    monitors: null,
+    reported: [],
     ring: [entryOf(input.id, 0)],
     voters: [],
     nextMonitorIndex: 0,
@@ -76,6 +85,10 @@ export const detectorMachine = detectorSetup.createMachine({
     'contract.changed': {
       description: 'Applies new timing parameters and recomputes the deadlines.',
       actions: 'applyTiming',
+    },
+    'wire.opened': {
+      description: 'Records whether the network lacks multicast.',
+      actions: 'recordTransport',
     },
     'membership.joined': {
       description: 'Adds the peer and reassigns the monitors.',
@@ -93,9 +106,9 @@ export const detectorMachine = detectorSetup.createMachine({
       {
         description: "Heartbeat: the peer's store has stalled or resumed.",
         guard: 'hasStoreChanged',
-        actions: ['recordAlive', 'recordPeerStore'],
+        actions: ['recordAlive', 'scheduleReplies', 'recordPeerStore'],
       },
-      { description: 'Heartbeat: the peer is alive.', actions: 'recordAlive' },
+      { description: 'Heartbeat: the peer is alive.', actions: ['recordAlive', 'scheduleReplies'] },
     ],
     'detector.pulse': { description: 'Ring heartbeat: the peer is alive.', actions: 'recordAlive' },
     'detector.probe': {

@@ -1,31 +1,22 @@
 /**
- * Determines which peers a node monitors, which peers relay its indirect probes, and which nodes it
- * notifies of a failure. Pure helper functions for `detector.ts`.
+ * Applies a heartbeat plan (`heartbeat-plan.ts`) to the records of the monitored peers, chooses the
+ * relays of indirect probes, and builds dead notices. Pure helper functions for `detector.ts`.
  */
 
 import type { Emitted, Only } from '../../../protocol/cluster/event.ts';
 import { ALL, type Send } from '../../../protocol/cluster/requests.ts';
-import type { Timing } from '../../../protocol/district/timing.ts';
 import { lookUp, sortedKeys } from '../../collections/immutable-map.ts';
-import {
-  findEntry,
-  isSmall,
-  MONITORS,
-  monitoredBy,
-  monitorsOf,
-  type Ring,
-} from './monitor-ring.ts';
+import { type HeartbeatPlan, type PlanInput, planHeartbeats } from './heartbeat-plan.ts';
+import { findEntry, monitorsOf } from './monitor-ring.ts';
 import { type MonitoredPeer, nextDeadline } from './suspicion.ts';
 
 /** Maximum number of peers that are asked to probe an unresponsive peer (k in SWIM). */
 const INDIRECT_PROBES_MAX = 3;
 
-/** The state that determines which peers a node monitors. */
-export interface MonitoringState {
-  readonly id: string;
-  readonly timing: Timing;
-  readonly leader: string | null;
-  readonly ring: Ring;
+/** The current plan, and what it was computed from. */
+export interface MonitoringState extends PlanInput, Omit<HeartbeatPlan, 'monitored'> {
+  /** The leader before the current one. */
+  readonly lostLeader?: string | null;
   /** The peers that this node currently monitors. */
   readonly peers: Readonly<Record<string, MonitoredPeer>>;
 }
@@ -51,29 +42,17 @@ export const buildProbe = (peer: string): Send => ({
   message: { type: 'detector.probe' },
 });
 
-/** Returns the peers that this node must monitor, each with its expected heartbeat interval. */
-const computeAssignments = ({
-  id,
-  ring,
-  leader,
-  timing: { beatMs },
-}: MonitoringState): Map<string, number> => {
-  if (isSmall(ring)) {
-    return new Map(ring.filter((entry) => entry.id !== id).map((entry) => [entry.id, beatMs]));
-  }
-  const assignments = new Map(monitoredBy(ring, id).map((peer) => [peer, beatMs * MONITORS]));
-  if (leader !== null && leader !== id && findEntry(ring, leader)) assignments.set(leader, beatMs);
-  return assignments;
-};
-
 /**
- * Updates the set of monitored peers after a membership or leader change. Peers that remain
- * monitored keep their heartbeat history.
+ * Plans the heartbeats anew after a membership or leader change. Peers that remain monitored keep
+ * their heartbeat history.
  */
 export const reassignMonitoredPeers = (
   context: MonitoringState,
   now: number,
-): { peers: MonitoringState['peers']; outputs: Emitted[] } => {
+): {
+  changes: Pick<MonitoringState, 'peers' | 'topology' | 'monitors' | 'reported'>;
+  outputs: Emitted[];
+} => {
   const records: [string, MonitoredPeer][] = [];
   const outputs: Emitted[] = [];
   let isChanged = false;
@@ -81,15 +60,17 @@ export const reassignMonitoredPeers = (
     records.push([peer, record]);
     isChanged ||= lookUp(context.peers, peer) !== record;
   };
-  const assignments = computeAssignments(context);
+  const { monitored: assignments, ...plan } = planHeartbeats(context);
+  const { topology } = plan;
+  if (topology !== context.topology) outputs.push({ type: 'detector.topologyChanged', topology });
   for (const [peer, expectedIntervalMs] of assignments) {
     const { incarnation = 0 } = findEntry(context.ring, peer) ?? {};
     const existing = lookUp(context.peers, peer);
     if (existing?.incarnation !== incarnation) {
       addRecord(peer, createPeerRecord(now, { incarnation, expectedIntervalMs, purpose: 'duty' }));
       // Probe the new peer to open a connection. A reset of that connection will signal the peer's
-      // crash.
-      outputs.push(buildProbe(peer));
+      // crash. In a star, it was opened when the peer joined, so that no probe delays an election.
+      if (context.topology !== 'star') outputs.push(buildProbe(peer));
     } else if (existing.expectedIntervalMs === expectedIntervalMs && existing.purpose === 'duty')
       addRecord(peer, existing);
     else addRecord(peer, { ...existing, expectedIntervalMs, intervalsMs: [], purpose: 'duty' });
@@ -97,13 +78,21 @@ export const reassignMonitoredPeers = (
   for (const peer of sortedKeys(context.peers)) {
     const existing = context.peers[peer] as MonitoredPeer;
     const isInView = findEntry(context.ring, peer)?.incarnation === existing.incarnation;
-    if (existing.purpose === 'doubt' && isInView && !assignments.has(peer))
-      addRecord(peer, existing);
+    if (!isInView || assignments.has(peer)) continue;
+    if (existing.purpose === 'doubt') addRecord(peer, existing);
+    else if (topology === 'star') {
+      // The new leader may have dropped the peer before its election, and then reports nothing. An
+      // observer cannot probe, so it doubts only a former leader, whose next heartbeats go to all.
+      const isSuspected = existing.status === 'suspected';
+      if (peer === context.lostLeader || (isSuspected && !context.isObserver))
+        addRecord(peer, { ...existing, purpose: 'doubt' });
+      else if (isSuspected) outputs.push({ type: 'detector.cleared', peer });
+    }
   }
   const peers = Object.fromEntries(records);
   const { timing } = context;
   return {
-    peers,
+    changes: { ...plan, peers },
     outputs: isChanged ? [...outputs, ...scheduleNextCheck({ timing, peers })] : outputs,
   };
 };
@@ -118,7 +107,7 @@ export const createPeerRecord = (
  */
 export const chooseProbeRelays = ({ id, peers, ring }: MonitoringState, peer: string): string[] => {
   const trusted = sortedKeys(peers).filter((name) => peers[name]?.status === 'trusted');
-  const others = isSmall(ring) ? [] : monitorsOf(ring, id).filter((name) => !lookUp(peers, name));
+  const others = monitorsOf(ring, id).filter((name) => !lookUp(peers, name));
   return [...trusted, ...others].filter((name) => name !== peer).slice(0, INDIRECT_PROBES_MAX);
 };
 
@@ -136,18 +125,16 @@ export const isConnected = (
       name !== peer && now - (peers[name] as MonitoredPeer).lastAt <= timing.heartbeatTimeoutMs / 2,
   );
 
-/** In a large cluster, adds a multicast dead notice to the events if they report a failure. */
+/** Adds a dead notice to the events if they contain a failure that this node must report. */
 export const withDeadNotice = (
-  { id, ring }: MonitoringState,
+  { ring, reported }: MonitoringState,
   outputs: readonly Emitted[],
 ): readonly Emitted[] => {
   const failure = outputs.find((output) => output.type === 'detector.failed');
   if (!failure) return outputs;
   const { peer, reason } = failure;
   const entry = findEntry(ring, peer);
-  // Only the peer's assigned monitors on the hash ring multicast its failure. Otherwise every node
-  // that monitors the peer for another reason would send the same notification at the same time.
-  if (!entry || isSmall(ring) || !monitorsOf(ring, peer).includes(id)) return outputs;
+  if (!entry || !reported.includes(peer)) return outputs;
   const { incarnation: peerIncarnation } = entry;
   const message = { type: 'detector.obituary' as const, peer, peerIncarnation, reason };
   return [...outputs, { type: 'wire.send', to: ALL, message }];

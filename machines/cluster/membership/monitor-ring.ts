@@ -17,7 +17,7 @@
  * monitors.
  */
 
-import { ALL_TO_ALL_MAX, VIEW_PARTS } from '../../../protocol/cluster/membership-messages.ts';
+import { VIEW_PARTS } from '../../../protocol/cluster/membership-messages.ts';
 
 /** Number of peers that monitor each node when there are more than `ALL_TO_ALL_MAX` live nodes. */
 export const MONITORS = 4;
@@ -108,8 +108,6 @@ export const withoutEntry = (ring: Ring, id: string): Ring => {
   return index < 0 ? ring : ring.toSpliced(index, 1);
 };
 
-export const isSmall = (ring: Ring): boolean => ring.length <= ALL_TO_ALL_MAX;
-
 /** Returns the nodes at the given ring distances from `id`, without duplicates. */
 const neighboursAt = (ring: Ring, id: string, distances: readonly number[]): string[] => {
   const index = indexOf(ring, id);
@@ -123,23 +121,9 @@ const neighboursAt = (ring: Ring, id: string, distances: readonly number[]): str
 const SUCCESSOR_DISTANCES = Array.from({ length: MONITORS }, (_, k) => k + 1);
 const PREDECESSOR_DISTANCES = SUCCESSOR_DISTANCES.map((distance) => -distance);
 
-/**
- * Caches the last `monitorsOf` result for each ring, because a node looks up its own monitors on
- * every heartbeat.
- */
-const monitorCache = new WeakMap<
-  Ring,
-  { readonly id: string; readonly names: readonly string[] }
->();
-
 /** Returns the nodes that monitor node `id` in a large cluster. */
-export const monitorsOf = (ring: Ring, id: string): readonly string[] => {
-  const cached = monitorCache.get(ring);
-  if (cached?.id === id) return cached.names;
-  const names = neighboursAt(ring, id, SUCCESSOR_DISTANCES);
-  monitorCache.set(ring, { id, names });
-  return names;
-};
+export const monitorsOf = (ring: Ring, id: string): string[] =>
+  neighboursAt(ring, id, SUCCESSOR_DISTANCES);
 
 /** Returns the nodes that node `id` monitors in a large cluster. */
 export const monitoredBy = (ring: Ring, id: string): string[] =>

@@ -26,8 +26,9 @@ export interface MonitoredPeer {
   readonly probe: 'none' | 'direct' | 'indirect';
   /**
    * Why this node monitors the peer. The value `duty` means that this node is one of the peer's
-   * assigned monitors. The value `doubt` means that the leader does not list the peer as a member;
-   * the peer is then monitored only until it responds.
+   * assigned monitors. The value `doubt` means that the leader does not list the peer as a member,
+   * or that it was suspected or deposed when a star formed. The peer is then monitored only until
+   * it responds.
    */
   readonly purpose: 'duty' | 'doubt';
 }

@@ -6,7 +6,7 @@
 
 import type { Model } from '../model.ts';
 import { changeover } from './changeover.ts';
-import { electionModel } from './election.ts';
+import { electionModel, starElectionModel } from './election.ts';
 import { electorate, promotion } from './electorate.ts';
 import { genesisModel } from './genesis.ts';
 import { incidents } from './incidents.ts';
@@ -85,6 +85,16 @@ const electionOfFive = electionModel({
     letters: 4,
   },
   counts: { states: 2_378_198, transitions: 13_119_288, depth: 31 },
+});
+
+/** Checks that the heartbeats follow the leader on a network without multicast. */
+const electionInStar = starElectionModel({
+  name: 'election-in-star',
+  title: 'three nodes with seed peers, one new term',
+  nodes: threeNodes,
+  termMax: 2,
+  bounds: election.bounds,
+  counts: { states: 235_892, transitions: 1_411_399, depth: 20 },
 });
 
 /**
@@ -365,6 +375,7 @@ export const models: readonly Model[] = [
   election,
   elections,
   electionOfFive,
+  electionInStar,
   replica,
   voters,
   votersAdded,

@@ -5,7 +5,11 @@
  */
 
 import { electionMachine } from '../../../machines/cluster/consensus/election.ts';
-import { detectorMachine } from '../../../machines/cluster/membership/detector.ts';
+import {
+  type Context as Detector,
+  detectorMachine,
+} from '../../../machines/cluster/membership/detector.ts';
+import { CHECK_TIMER_ID } from '../../../machines/cluster/membership/monitor-assignment.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import { lan } from '../../../protocol/district/timing.ts';
@@ -124,3 +128,64 @@ export const electionModel = ({ nodes, termMax, ...rest }: Options): Model => ({
   summary,
   sometimes: { ...sometimes, ...(termMax > FIRST_TERM + 1 && sometimesInSecondTerm) },
 });
+
+/**
+ * Raft needs a follower to monitor its leader, and to send it heartbeats for the quorum check. Any
+ * other node must monitor and address all its peers, because no leader does that for it.
+ */
+const heartbeatsFollowLeader = ({ after }: Transition): string | undefined => {
+  const detector = after.contextOf('detector') as Detector | undefined;
+  if (!detector) return undefined;
+  const { node } = after.local;
+  const leader = electionOf(after)?.leader ?? node;
+  const needed = detector.ring
+    .map(({ id }) => id)
+    .filter((id) => id !== node && (leader === node || id === leader));
+  const neglected = needed.find(
+    (peer) =>
+      detector.peers[peer]?.purpose !== 'duty' || detector.monitors?.includes(peer) === false,
+  );
+  return neglected && `${node} exchanges no heartbeats with ${neglected}`;
+};
+
+const hasFollowerTopology = (view: NodeView): boolean =>
+  Array.isArray((view.contextOf('detector') as Detector | undefined)?.monitors);
+
+/** Elections on a network without multicast, where the leader determines who monitors whom. */
+export const starElectionModel = (options: Options): Model => {
+  const model = electionModel(options);
+  const { setup } = model;
+  const join = (peer: string): Emitted => ({
+    type: 'membership.joined',
+    peer,
+    peerIncarnation: 1,
+    store: storeOf(peer),
+    host: peer,
+    port: 1,
+    isQuiet: true,
+  });
+  return {
+    ...model,
+    setup: {
+      ...setup,
+      startEvents: (node, disk) => [
+        { type: 'wire.opened', host: node, port: 1, isUnicast: true },
+        ...options.nodes.filter((peer) => peer !== node).map(join),
+        ...setup.startEvents(node, disk),
+      ],
+      isCarried: ({ message }, from) =>
+        message.type === 'detector.beat'
+          ? message.leader === from
+          : message.type !== 'detector.probe',
+    },
+    limits: [...model.limits, 'no peer is probed or declared failed'],
+    mayFireClockTimer: (_, timerId) => timerId !== CHECK_TIMER_ID,
+    stepProperties: [...model.stepProperties, heartbeatsFollowLeader],
+    sometimes: {
+      ...model.sometimes,
+      'a follower joins a star': ({ after }) => hasFollowerTopology(after),
+      'a follower returns to a mesh': ({ before, after }) =>
+        hasFollowerTopology(before) && after.local.isUp && !hasFollowerTopology(after),
+    },
+  };
+};

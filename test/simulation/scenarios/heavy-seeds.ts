@@ -5,10 +5,10 @@ import { simulate } from '../../../simulation/scenarios/run-seed.ts';
 
 export const MINUTE_MS = 60_000;
 
-export const runHeavy = async (seed: number) => {
-  const run = { seed, nodes: 5, durationMs: 3 * MINUTE_MS, faults: 'heavy' as const };
+export const runHeavy = async (seed: number, { seedPeers = false } = {}) => {
+  const run = { seed, nodes: 5, durationMs: 3 * MINUTE_MS, faults: 'heavy' as const, seedPeers };
   const outcome = await simulate(run);
-  const reproCommand = `greenwave simulate --seed ${seed} --nodes 5 --minutes 3 --faults heavy`;
+  const reproCommand = `greenwave simulate --seed ${seed} --nodes 5 --minutes 3 --faults heavy${seedPeers ? ' --seed-peers' : ''}`;
   expect(outcome.violations, reproCommand).toEqual([]);
   expect(outcome.commits).toBeGreaterThan(30);
   expect(outcome.crashes).toBeGreaterThan(0);

@@ -11,7 +11,10 @@ import { MINUTE_MS, runApart, runHeavy } from './heavy-seeds.ts';
 
 test.each([1, 2])(
   'seed %i violates no invariant with five nodes and three minutes of heavy faults',
-  runHeavy,
+  (seed) => runHeavy(seed),
+);
+test.each([9])('seed %i violates no invariant under heavy faults without multicast', (seed) =>
+  runHeavy(seed, { seedPeers: true }),
 );
 test.each([1])(
   'seed %i ends with one cluster when six nodes bootstrap separately under heavy faults',

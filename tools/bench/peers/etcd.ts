@@ -1,4 +1,4 @@
-/** Runs etcd clusters with default settings, for comparison in benchmarks. */
+/** Runs etcd clusters, by default with their own settings, for comparison in benchmarks. */
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import {
@@ -33,7 +33,11 @@ interface Member {
   process: MeasuredProcess;
 }
 
-const startMembers = async (folder: string, count: number): Promise<Member[]> => {
+const startMembers = async (
+  folder: string,
+  count: number,
+  flags: readonly string[] = [],
+): Promise<Member[]> => {
   const ports = await findFreePorts(2 * count);
   const endpoints = Array.from({ length: count }, (_, index) => ({
     name: `e${index + 1}`,
@@ -57,6 +61,7 @@ const startMembers = async (folder: string, count: number): Promise<Member[]> =>
       peers,
       '--initial-advertise-peer-urls',
       peers,
+      ...flags,
     ];
     return { url, args, process: new MeasuredProcess('etcd', args) };
   });
@@ -96,9 +101,13 @@ export class EtcdCluster implements MeasuredCluster, IdleCluster {
   }
 
   /** Starts a cluster and resolves when the first write is committed. */
-  static async start(count: number, isDurable: boolean): Promise<EtcdCluster> {
+  static async start(
+    count: number,
+    isDurable: boolean,
+    flags?: readonly string[],
+  ): Promise<EtcdCluster> {
     const folder = createTempFolder(isDurable);
-    const members = await startMembers(folder, count);
+    const members = await startMembers(folder, count, flags);
     await Promise.all(members.map(waitForCommit));
     return new EtcdCluster(folder, members);
   }

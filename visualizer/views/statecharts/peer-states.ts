@@ -6,13 +6,20 @@ import { formatPeerActor } from '../../../actors/observability/principal-machine
 import { ALL_TO_ALL_MAX } from '../../../protocol/cluster/membership-messages.ts';
 import type { DistrictView, NodeView } from '../../model/district-view.ts';
 
+/** True if the node is a follower in a star, and the peer is not its leader. */
+export const isMonitoredElsewhere = ({ node, topology, leader }: NodeView, peer: string): boolean =>
+  topology === 'star' && leader !== node && leader !== peer;
+
 const addPeerStates = (node: NodeView): NodeView => {
   const { machines, view, departures } = node;
   // In a large cluster, the journal does not say which peers a node monitors.
   if (machines['detector'] === undefined || view.size >= ALL_TO_ALL_MAX) return node;
   const states: Record<string, unknown> = {};
   for (const { peer, suspected } of view.values())
-    states[formatPeerActor(peer)] = { monitored: { status: suspected ? 'suspected' : 'trusted' } };
+    states[formatPeerActor(peer)] =
+      suspected || !isMonitoredElsewhere(node, peer)
+        ? { monitored: { status: suspected ? 'suspected' : 'trusted' } }
+        : 'unmonitored';
   for (const [peer, { hasFailed }] of departures)
     states[formatPeerActor(peer)] = hasFailed ? 'failed' : 'unmonitored';
   return { ...node, machines: { ...states, ...machines } };

@@ -5,6 +5,7 @@
 import type { DistrictView } from '../../model/district-view.ts';
 import { computePhiAt } from '../../model/heartbeat-phi.ts';
 import type { History } from '../../model/history.ts';
+import { isMonitoredElsewhere } from './peer-states.ts';
 
 /** Limits on how far back the journal is scanned for heartbeats, in time and in lines. */
 const WINDOW_MS = 12_000;
@@ -13,7 +14,7 @@ const HEARTBEATS = new Set(['detector.beat', 'detector.pulse']);
 
 export interface PeerSuspicion {
   readonly peer: string;
-  /** Undefined if the node receives no heartbeats from the peer, as in a large district. */
+  /** Undefined if the node does not monitor the peer, as in a star or a ring. */
   readonly phi: number | undefined;
   /** A node cannot tell a crashed peer from one beyond a partition, so none is called failed. */
   readonly verdict: 'trusted' | 'suspected' | 'unreachable' | 'left';
@@ -39,11 +40,16 @@ export const listPeerSuspicions = (
     .flatMap((line) =>
       line.kind === 'heard' && line.node === node && HEARTBEATS.has(line.type) ? [line] : [],
     );
+  const own = district.nodes.get(node);
   const computePhi = (peer: string): number | undefined => {
-    const times = heartbeats.filter((line) => line.peer === peer).map((line) => line.t);
+    if (own && isMonitoredElsewhere(own, peer)) return undefined;
+    // In a ring, the heartbeats of other followers serve the quorum check or the check of a path.
+    const isPulsed = own?.topology === 'ring' && own.leader !== peer;
+    const times = heartbeats
+      .filter((line) => line.peer === peer && (!isPulsed || line.type === 'detector.pulse'))
+      .map((line) => line.t);
     return times.length === 0 ? undefined : computePhiAt(nowMs, times, timing);
   };
-  const own = district.nodes.get(node);
   const members = [...(own?.view.values() ?? [])].map(
     ({ peer, suspected }): PeerSuspicion => ({
       peer,

@@ -74,7 +74,7 @@ const NodeCharts = ({ model, playback }: PaneProps & { readonly playback: Playba
   const node = pickNode(playback, model.selection.value.node ?? actor);
   const district = withPeerStates(playback.district);
   const view = district.nodes.get(node);
-  const { machines = {}, phi } = view ?? {};
+  const { machines = {}, isObserved = false } = view ?? {};
   const nodeCharts = useNodeCharts(model.source, view);
   const names = [...new Set([...Object.keys(machines), machine])].sort();
   const charts = useMemo(() => listCharts(nodeCharts, names), [nodeCharts, names.join()]);
@@ -84,8 +84,7 @@ const NodeCharts = ({ model, playback }: PaneProps & { readonly playback: Playba
   const { chart, unknownPaths } = useCompleteChart(defined, occupancy.keys());
   const hasSpotlight = movers.includes(node);
   const value = machines[chart.name];
-  // Only an observer measures `phi`, and only while it receives the node's heartbeats.
-  const isRemote = phi !== undefined && Object.keys(machines).length === 0;
+  const isRemote = isObserved && Object.keys(machines).length === 0;
   const step = findLastStep(chart, node, playback);
   // In a replay, a bold arrow would be read as part of the current step.
   const taken = step && (hasSpotlight || !model.replay.step) ? step.taken : [];

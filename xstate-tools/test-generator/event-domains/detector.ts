@@ -61,6 +61,14 @@ export const detector: EventDomain = {
       receive({ type: 'replica.configured', voters, index: 0 }),
       receive({ type: 'election.elected', leader: 'a', term: 1 }),
     ],
+    [
+      receive({ type: 'wire.opened', host: '127.0.0.1', port: 6000, isUnicast: true }),
+      clusterFormed,
+      receive({ ...joinedEvent('a'), isQuiet: true }),
+      receive(joinedEvent('c')),
+      receive({ type: 'election.elected', leader: 'a', term: 1 }),
+      ...Array.from({ length: 3 }, () => wait),
+    ],
   ],
   stallsMs: [4_000],
 };

@@ -8,9 +8,6 @@ const checks = (count: number) => Array.from({ length: count }, () => wait);
 
 const configured = receive({ type: 'replica.configured', voters, index: 0 });
 const joined = receive({ type: 'membership.joined', ...peer });
-const manyPeers = Array.from({ length: 16 }, (_, k) =>
-  receive({ type: 'membership.joined', ...peer, peer: `n${k}` }),
-);
 
 export const progress: EventDomain = {
   starts: { 'a node': { id: 'b', timing: self.timing } },
@@ -27,13 +24,14 @@ export const progress: EventDomain = {
     'replica.appended index': [2],
     'replica.appended hasUnflushed': [undefined, true],
     'replica.appended commit': [0, 1, 2],
+    'detector.topologyChanged topology': ['ring'],
     'timekeeper.ask sentMs': [0],
     'timekeeper.ask heard': [undefined],
   },
   openings: [
     [configured, joined, elected, ...checks(9)],
     [configured, joined, ...checks(6)],
-    [configured, joined, ...manyPeers, wait],
+    [configured, joined, receive({ type: 'detector.topologyChanged', topology: 'star' }), wait],
     [
       elected,
       receive({ type: 'replica.appended', index: 2, term: 1, matched: 2, commit: 0 }),

@@ -9,7 +9,6 @@ import {
   computePartChecksums,
   entryOf,
   findEntry,
-  isSmall,
   MONITORS,
   monitoredBy,
   monitorsOf,
@@ -48,11 +47,6 @@ describe('the ring', () => {
         .map(({ id }) => id)
         .sort(),
     ).toEqual([...ids].sort());
-  });
-
-  test('is small up to the maximum size for all-to-all heartbeats', () => {
-    expect(isSmall(ringOf(nodeIds(ALL_TO_ALL_MAX)))).toBe(true);
-    expect(isSmall(ringOf(nodeIds(ALL_TO_ALL_MAX + 1)))).toBe(false);
   });
 });
 

@@ -1,21 +1,25 @@
 /**
- * Measures the network traffic of a resting district with seed peers, and with multicast for
- * comparison. Real nodes with keys run on different loopback addresses, and nftables counts their
- * IP packets. It must run in a network namespace of its own:
+ * Measures the network traffic of a resting district with seed peers, and for comparison with
+ * multicast, and that of etcd. Real nodes with keys run on different loopback addresses, and nftables
+ * counts their IP packets. It must run in a network namespace of its own:
  *
- *     unshare -n node dist/tools/bench/seed-peer-traffic.js [NODES] [SECONDS] [BEAT_MS]
+ *     unshare -n node dist/tools/bench/suite/seed-peer-traffic.js [NODES] [SECONDS] [BEAT_MS]
  */
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { resolvePackagePath } from '../../runtime/files/installation.ts';
-import { FigureTable } from './figure-table.ts';
-import { createBenchDistrict } from './processes/bench-district.ts';
-import { MeasuredProcess } from './processes/measured-process.ts';
-import { createTempFolder } from './processes/scratch.ts';
+import { lan } from '../../../protocol/district/timing.ts';
+import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import { resolvePackagePath } from '../../../runtime/files/installation.ts';
+import { findExecutable } from '../executables.ts';
+import { FigureTable } from '../figure-table.ts';
+import { EtcdCluster } from '../peers/etcd.ts';
+import { formatInstallHint } from '../peers/installed-peers.ts';
+import { createBenchDistrict } from '../processes/bench-district.ts';
+import { MeasuredProcess } from '../processes/measured-process.ts';
+import { createTempFolder } from '../processes/scratch.ts';
 
 const START_TIMEOUT_MS = 180_000;
 /** Time for the voter set and the peer lists to settle after the last node has enrolled. */
@@ -33,7 +37,9 @@ const resetCounters = () => {
     `ip saddr ${ip} counter comment "sent ${id}"`,
     `ip daddr ${ip} counter comment "received ${id}"`,
   ]);
-  const chain = ['type filter hook output priority 0;', ...rules].join('\n');
+  const chain = ['type filter hook output priority 0;', 'counter comment "total"', ...rules].join(
+    '\n',
+  );
   nft(`table ip bench\ndelete table ip bench\ntable ip bench {\nchain out {\n${chain}\n}\n}`);
 };
 
@@ -41,6 +47,26 @@ const readCounters = (): Map<string, number> => {
   const text = execFileSync('nft', ['list', 'table', 'ip', 'bench'], { encoding: 'utf8' });
   const matches = [...text.matchAll(/bytes (\d+) comment "(.*)"/g)];
   return new Map(matches.map(([, bytes, name = '']) => [name, Number(bytes)]));
+};
+
+/** As on a data plan, each packet counts for its sender and for its receiver. */
+const addMean = (table: FigureTable, system: string, counters: Map<string, number>) => {
+  const rate = (2 * (counters.get('total') ?? 0)) / count / seconds / 1000;
+  table.add({ label: `${count} nodes, ${system}, mean of both directions`, unit: 'kB/s' }, [rate]);
+};
+
+/** etcd has the same heartbeat interval, and no TLS. */
+const measureEtcd = async (table: FigureTable) => {
+  if (!findExecutable('etcd', process.env['PATH'] ?? ''))
+    return table.note(formatInstallHint('etcd'));
+  const intervalMs = beatMs ?? lan().beatMs;
+  const flags = [`--heartbeat-interval=${intervalMs}`, `--election-timeout=${10 * intervalMs}`];
+  const cluster = await EtcdCluster.start(count, false, flags);
+  await sleep(SETTLE_MS);
+  resetCounters();
+  await sleep(seconds * 1000);
+  addMean(table, 'etcd', readCounters());
+  await cluster.close();
 };
 
 const measure = async (table: FigureTable, mode: 'multicast' | 'seed peers') => {
@@ -99,8 +125,14 @@ const measure = async (table: FigureTable, mode: 'multicast' | 'seed peers') => 
   await sleep(SETTLE_MS);
   electionCount = 0;
   resetCounters();
+  const readLeaderCpuMs = () =>
+    processes[1 + nodes.findIndex(({ id }) => id === leader)]?.cpuMs ?? 0;
+  const cpuBeforeMs = readLeaderCpuMs();
   await sleep(seconds * 1000);
   const counters = readCounters();
+  const cpuMsPerS = (readLeaderCpuMs() - cpuBeforeMs) / seconds;
+  table.add({ label: `${count} nodes, ${mode}, CPU of leader`, unit: 'ms/s' }, [cpuMsPerS]);
+  if (mode === 'seed peers') addMean(table, mode, counters);
   if (electionCount > 0) table.note(`${mode}: an election disturbed the measurement`);
   const followers = nodes.map(({ id }) => id).filter((id) => id !== leader);
   for (const [role, ids] of Object.entries({ leader: [leader], follower: followers })) {
@@ -119,5 +151,6 @@ if (Object.keys(networkInterfaces()).length > 0) {
 execFileSync('ip', ['link', 'set', 'lo', 'up']);
 const table = new FigureTable();
 await measure(table, 'seed peers');
+await measureEtcd(table);
 await measure(table, 'multicast');
 console.log(table.text());
