@@ -117,6 +117,7 @@ export const memberChildren = {
     stored: node.stored.log,
     planIds: node.filedPlans.map(({ id }) => id),
     isObserver: node.isObserver,
+    ...(node.omitsHistory && { omitsHistory: true }),
   })),
   progress: child(progressMachine, baseInput),
   lease: child(leaseMachine, baseInput),

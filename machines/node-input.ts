@@ -44,6 +44,7 @@ export interface NodeInput {
   readonly founders?: number;
   /** True if the node follows the cluster without becoming a member. */
   readonly isObserver: boolean;
+  readonly omitsHistory?: boolean;
   readonly intersection: Intersection | null;
   /** The description that the district has agreed on, if it differs from `intersection`. */
   readonly agreed?: Intersection;

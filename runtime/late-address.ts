@@ -8,7 +8,13 @@ import { recoverDescription } from '../machines/district/description/description
 import { intersectionOf, nodesOf } from '../protocol/district/queries.ts';
 import type { District } from '../protocol/district/resolved-district.ts';
 import { formatAddresses, isAssigned } from '../transport/host-addresses.ts';
-import type { Address, Handlers, Port, Transport } from '../transport/transport.ts';
+import type {
+  Address,
+  Handlers,
+  Port,
+  RecipientFilter,
+  Transport,
+} from '../transport/transport.ts';
 import { UnavailableError } from './files/operator-error.ts';
 import { retryUntilAvailable } from './start-up-retry.ts';
 
@@ -120,8 +126,8 @@ class CutOffPort implements Port {
     return true;
   }
 
-  sendAll(bytes: Uint8Array, isDroppable?: boolean, neededBy?: readonly Address[]): void {
-    this.#port?.sendAll(bytes, isDroppable, neededBy);
+  sendAll(bytes: Uint8Array, isDroppable?: boolean, isRecipient?: RecipientFilter): void {
+    this.#port?.sendAll(bytes, isDroppable, isRecipient);
   }
 
   countUnacknowledged(to: Address): number {

@@ -34,9 +34,9 @@ export const withoutEchoes = (transport: Transport): Transport => ({
     return {
       address: port.address,
       isUnicast: port.isUnicast === true,
-      sendAll: (bytes, isDroppable, neededBy) => {
+      sendAll: (bytes, isDroppable, isRecipient) => {
         if (pendingEchoes.push(bytes) > PENDING_ECHOES_MAX) pendingEchoes.shift();
-        port.sendAll(bytes, isDroppable, neededBy);
+        port.sendAll(bytes, isDroppable, isRecipient);
       },
       sendOne: (to, bytes, isDroppable) => port.sendOne(to, bytes, isDroppable),
       countUnacknowledged: (to) => port.countUnacknowledged?.(to) ?? 0,

@@ -72,9 +72,10 @@ export const ACK_QUEUE_BYTES_MAX = 65_536;
 
 /**
  * Idle time before the kernel sends TCP keep-alive probes. Without them, connections from hosts
- * that have disappeared would accumulate.
+ * that have disappeared would accumulate. Most connections are idle at rest, so the probes are rare,
+ * but frequent enough for a firewall that forgets a connection after a few minutes.
  */
-export const KEEP_ALIVE_MS = 30_000;
+export const KEEP_ALIVE_MS = 120_000;
 
 /**
  * Maximum time that `close` waits for queued messages to be sent. A longer wait would delay the

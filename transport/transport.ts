@@ -16,6 +16,8 @@ export interface Address {
   readonly port: number;
 }
 
+export const formatAddress = ({ host, port }: Address): string => `${host}:${port}`;
+
 /**
  * The origin of a received message: the delivery method (multicast or unicast) and the sender's IP
  * address. The `via` field is `all` for multicast and `one` for unicast.
@@ -84,6 +86,12 @@ export interface Transport {
   open(handlers: Handlers): Promise<Port>;
 }
 
+/** Decides whether a peer needs a broadcast. `isQuiet` says whether it has the feature `quiet`. */
+export type RecipientFilter = (peer: {
+  readonly address: Address;
+  readonly isQuiet: boolean;
+}) => boolean;
+
 /**
  * A node's endpoint on the network. Delivery failures are reported through the handlers. The send
  * methods throw only assertion errors, for invalid messages.
@@ -99,10 +107,9 @@ export interface Port {
    * @param bytes - The message, at most `DATAGRAM_BYTES_MAX` (1,400) bytes long.
    * @param isDroppable - If true, the message is among the first to be dropped under congestion.
    * Such drops are not reported.
-   * @param neededBy - If given, a port with `isUnicast` may skip every other peer that has announced
-   * the feature `quiet`. A port may also ignore this.
+   * @param isRecipient - A port with `isUnicast` may skip the peers for which this returns false.
    */
-  sendAll(bytes: Uint8Array, isDroppable?: boolean, neededBy?: readonly Address[]): void;
+  sendAll(bytes: Uint8Array, isDroppable?: boolean, isRecipient?: RecipientFilter): void;
   /**
    * Sends a message to one node, connecting first if necessary. Delivery failures are reported
    * through `lost`.

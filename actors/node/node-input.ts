@@ -53,6 +53,7 @@ export const createNodeInput = (
     ...(district.expect === undefined && { expectForMs: DEFAULT_EXPECT_MS }),
     ...(options.founders !== undefined && { founders: options.founders }),
     isObserver: options.isObserver ?? false,
+    ...(options.omitsHistory && { omitsHistory: true }),
     intersection,
     ...(options.agreed && { agreed: options.agreed.intersection }),
     ...(file && options.agreed && { description: { file, agreed: options.agreed } }),

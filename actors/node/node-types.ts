@@ -158,6 +158,8 @@ export interface NodeOptions {
    * Defaults to false.
    */
   readonly isObserver?: boolean;
+  /** For an observer: fetches the replicated state without its history, which is then incomplete. */
+  readonly omitsHistory?: boolean;
   /**
    * Features that the node's cabinet lacks. The district refuses commands that need them: for
    * example, flash and dark orders if `lampOverrides` is listed.

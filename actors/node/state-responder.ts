@@ -3,6 +3,7 @@
  * old, so it bypasses the command's own replica, which follows only a leader.
  */
 
+import { serialiseState } from '../../machines/cluster/consensus/catch-up.ts';
 import { CHUNK_CHARS_MAX } from '../../protocol/cluster/consensus-messages.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
 import { readRosterView } from '../observability/roster-view.ts';
@@ -14,7 +15,7 @@ export const serveState = (wiring: NodeWiring, id: string): void =>
     const event = emitted as BusEvent;
     if (event.type !== 'phases.ask' || event.stateFrom !== id) return;
     const view = readRosterView(wiring.stateOf);
-    const text = view ? JSON.stringify(view.state) : '';
+    const text = view ? serialiseState(view.state, event) : '';
     for (let offset = 0; offset < text.length; offset += CHUNK_CHARS_MAX) {
       const data = text.slice(offset, offset + CHUNK_CHARS_MAX);
       wiring.sendMessage({ type: 'node.state', offset, total: text.length, data }, event.reply);

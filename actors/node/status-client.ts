@@ -25,7 +25,10 @@ export const createStatusClient = (
         ...((alarms || alarmChanges) && { alarms: true }),
         ...(alarmChanges && { alarmChanges }),
         ...(forecasts && { forecast: true }),
-        ...(stateFrom !== undefined && { stateFrom }),
+        ...(stateFrom !== undefined && {
+          stateFrom,
+          ...(wiring.stateOf('replica')?.context.omitsHistory && { omitsHistory: true }),
+        }),
       });
     },
     acknowledge: (about, by, alarm) => {

@@ -19,12 +19,13 @@ import type {
   MessageAuthenticator,
 } from '../../protocol/cluster/message-authentication.ts';
 import type { Message } from '../../protocol/cluster/messages.ts';
-import { ALL, type Send } from '../../protocol/cluster/requests.ts';
+import { ALL, type Audience, type Send } from '../../protocol/cluster/requests.ts';
 import { formatRetiredRejection } from '../../protocol/cluster/roster.ts';
 import {
   type Address,
   DATAGRAM_BYTES_MAX,
   FRAME_BYTES_MAX,
+  formatAddress,
   type Origin,
   type Port,
   type Transport,
@@ -42,6 +43,7 @@ import { FreshnessChallenge } from './freshness-challenge.ts';
 import { InFlight, identifyRetry } from './in-flight.ts';
 import { Introducer } from './introducer.ts';
 import { isHighPriority } from './message-priority.ts';
+import { buildRecipientFilter } from './recipients.ts';
 import { answerFetch, buildFetch } from './record-transfer.ts';
 import { RejectedPeers } from './rejected-peers.ts';
 import { RejectionLog, ReportLimit } from './rejection-log.ts';
@@ -125,7 +127,7 @@ export const wireActor = (options: WireOptions) =>
     return () => wire.close();
   });
 
-type Outgoing = Pick<Send, 'to' | 'message' | 'neededBy'>;
+type Outgoing = Omit<Send, 'type'>;
 
 interface EncodedMessage {
   readonly type: Message['type'];
@@ -177,7 +179,7 @@ class Wire {
       isObserver: node.isObserver,
       clock,
       readRoundTripMs: () => this.#challenge?.readRoundTripMs() ?? 0,
-      send: (message) => this.#transmit({ to: ALL, message }),
+      send: (message, audience) => this.#transmit({ to: ALL, message, ...audience }),
     });
     this.#challenge =
       seal &&
@@ -305,11 +307,15 @@ class Wire {
   #send(request: Outgoing): void {
     const { to, message } = request;
     if (message.type === 'membership.goodbye') this.#announcer.cancel();
-    if (message.type === 'membership.announce' && to === ALL) this.#announcer.announce(message);
+    if (message.type === 'membership.announce' && to === ALL)
+      this.#announcer.announce(message, request.knownTo);
     else this.#transmit(request);
+    if (message.type === 'detector.beat' && this.#port?.isUnicast)
+      this.#announcer.recordClock(this.#options.timestamp() * 1000 - this.#options.clock.now());
   }
 
-  #transmit({ to, message, neededBy }: Outgoing): void {
+  #transmit(request: Outgoing): void {
+    const { to, message } = request;
     if (!this.#port || this.#isMuted) return;
     if (this.#node.isObserver && !mayObserverSend(message)) return;
     const address = typeof to === 'string' ? this.#addresses.get(to) : to;
@@ -331,8 +337,8 @@ class Wire {
       return;
     }
     const encoded = { type: message.type, counter, bytes, identity };
-    if (to === ALL) this.#sendAll(encoded, this.#shouldUseDatagram(message, bytes), neededBy);
-    else if (typeof to !== 'string') this.#sendOne(`${to.host}:${to.port}`, to, encoded);
+    if (to === ALL) this.#sendAll(encoded, this.#shouldUseDatagram(message, bytes), request);
+    else if (typeof to !== 'string') this.#sendOne(formatAddress(to), to, encoded);
     else if (address) this.#sendOne(to, address, encoded);
   }
 
@@ -347,12 +353,14 @@ class Wire {
   }
 
   /** Sends a message by multicast, or over TCP to every known peer. */
-  #sendAll(encoded: EncodedMessage, isDatagram: boolean, neededBy?: readonly string[]): void {
+  #sendAll(encoded: EncodedMessage, isDatagram: boolean, audience: Audience): void {
     if (isDatagram) {
-      const addresses = neededBy?.flatMap((peer) => this.#addresses.get(peer) ?? []);
-      this.#port?.sendAll(encoded.bytes, !isHighPriority(encoded.type), addresses);
-      const recipients = this.#port?.isUnicast && neededBy?.length ? neededBy : [ALL];
-      for (const recipient of recipients) this.#reportSent(recipient, encoded);
+      const isUnicast = this.#port?.isUnicast === true;
+      const filter = isUnicast ? buildRecipientFilter(audience, this.#addresses) : undefined;
+      this.#port?.sendAll(encoded.bytes, !isHighPriority(encoded.type), filter);
+      const { neededBy = [] } = audience;
+      for (const to of isUnicast && neededBy.length > 0 ? neededBy : [ALL])
+        this.#reportSent(typeof to === 'string' ? to : formatAddress(to), encoded);
       return;
     }
     for (const [peer, address] of this.#addresses.entries()) this.#sendOne(peer, address, encoded);
@@ -439,6 +447,9 @@ class Wire {
     }
     if (received.type === 'merge.part' && majorityClock)
       received.receivedAtMs = majorityClock.read().wallMs;
+    const namesLeader =
+      received.type === 'membership.announce' || received.type === 'detector.beat';
+    if (namesLeader && received.group === this.#admission.group) this.#announcer.compare(received);
     this.#verifyCommands(received);
     this.#exchangeRecords(received, author);
     this.#options.deliver(received);

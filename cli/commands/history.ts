@@ -33,8 +33,9 @@ const definition = new ClusterCommand('history')
 export const historyCommand = withDistrictAction(
   definition,
   async ({ district, read }, options: Options) => {
-    const { result: history, finish } = await read((session) =>
-      (session.state().history ?? []).slice(-(options.last ?? HISTORY_MAX)),
+    const { result: history, finish } = await read(
+      (session) => (session.state().history ?? []).slice(-(options.last ?? HISTORY_MAX)),
+      { needsHistory: true },
     );
     finish(0, { history }, formatHistory(history, district.timeZone));
   },

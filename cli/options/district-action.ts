@@ -19,7 +19,10 @@ interface Connection {
     command: Omit<DistrictCommand<R>, 'file'> & Pick<CommandOptions, 'needs'>,
   ) => Promise<Completion<R>>;
   /** Reads the replicated state, which needs no leader. */
-  readonly read: <R>(read: (session: DistrictSession) => R) => Promise<Completion<R>>;
+  readonly read: <R>(
+    read: (session: DistrictSession) => R,
+    needs?: Pick<CommandOptions, 'needsHistory'>,
+  ) => Promise<Completion<R>>;
 }
 
 /**
@@ -42,7 +45,7 @@ export const withDistrictAction = <Options>(
         district,
         run: ({ needs, ...rest }) =>
           runInDistrict(district, { ...options, ...(needs && { needs }) }, { ...rest, file }),
-        read: (read) => readDistrictState(district, { ...options, file }, read),
+        read: (read, needs) => readDistrictState(district, { ...options, ...needs, file }, read),
       };
       await action(connection, options, ...operands);
     });

@@ -23,6 +23,11 @@ export const CHUNK_CHARS_MAX = 65_536;
 /** Maximum length of a snapshot, in characters. */
 export const SNAPSHOT_CHARS_MAX = 67_108_864;
 
+export const omitsHistory = optional(
+  Type.Boolean(),
+  'True if the sender is an observer that needs the replicated state without its `history`. The recipient may ignore this.',
+);
+
 export const consensusMessages = {
   /**
    * Pre-vote request: checks whether the recipient would vote for the sender in `term`. A pre-vote
@@ -173,6 +178,7 @@ export const consensusMessages = {
         Type.Boolean(),
         'Set together with `lost` by a sender that is not an observer. A leader that is the only voter then continues under a new cluster name.',
       ),
+      omitsHistory,
     }),
   },
   'replica.fetch': {
@@ -195,6 +201,7 @@ export const consensusMessages = {
         count,
         'Length of the requested chunk, from 8,192 (the default) to 65,536 characters.',
       ),
+      omitsHistory,
     }),
   },
   /**

@@ -77,7 +77,7 @@ export const keyMessages = {
     from: 'any node or observer that has keys',
     to: 'every node and observer',
     via: 'all',
-    when: 'Sent in response to `keys.ask`. Once the sender knows a root, also sent when its records change, and after 1.5 to 2 s without an equal report from anyone.',
+    when: 'Sent in response to `keys.ask`. Once the sender knows a root, also sent when its records change, and after 1.5 to 2 s without an equal report from anyone. With seed peers, that repetition sets `asks`, and goes only to the quiet processes that have not reported the same digest.',
     payload: Type.Object({
       district,
       host,
@@ -100,6 +100,7 @@ export const keyMessages = {
         description:
           'During a migration: a signature of `migrate to KEY` by the gateway’s restricted key, with its certificate.',
       }),
+      asks: optional(Type.Boolean(), 'True if the recipient should send its own report in return.'),
       driver: optional(hashSchema, 'Digest of the records that the node’s lamp driver has stored.'),
     }),
   },

@@ -5,8 +5,8 @@
  *
  * It is decided for each peer, because gateways and commands are not on the roster:
  *
- * - A machine sets `neededBy` on a broadcast (`requests.ts`). The transport then skips the other
- *   quiet processes, which it knows from their hellos. Multicast skips nobody.
+ * - A machine gives a broadcast an `Audience` (`requests.ts`). The transport knows from the hellos
+ *   which peers are quiet, and skips those that do not need it. Multicast skips nobody.
  * - A machine that must know whether a member is quiet reads `isQuiet` of `membership.joined`.
  */
 

@@ -6,19 +6,30 @@ import type { Command } from './log-commands.ts';
 import type { Message } from './messages.ts';
 import type { VoteRefusalCode } from './reason-codes.ts';
 
+/** A peer's id, or the address of a process that may not be known by its id. */
+export type Recipient = string | { host: string; port: number };
+
+/**
+ * Limits the copies of a routine broadcast (`quiet-feature.ts`). Processes that are not quiet still
+ * receive it, and on multicast everybody does.
+ */
+export interface Audience {
+  /** The only quiet processes that need the message. */
+  neededBy?: readonly Recipient[];
+  /** The quiet processes that would learn nothing from the message. */
+  knownTo?: readonly Recipient[];
+  /** True if only quiet processes understand the message, so that the others are skipped. */
+  isForQuiet?: boolean;
+}
+
 /**
  * Request to send a message to all nodes, to a peer by id, or to the address of a node that is not
  * yet known.
  */
-export type Send<M extends Message = Message> = {
+export type Send<M extends Message = Message> = Audience & {
   type: 'wire.send';
-  to: string | { host: string; port: number };
+  to: Recipient;
   message: M;
-  /**
-   * For a routine broadcast: the ids of the only quiet processes that need it (`quiet-feature.ts`).
-   * Processes that are not quiet always receive it, and on multicast everybody does.
-   */
-  neededBy?: readonly string[];
   /** Why the message refuses a vote or pre-vote. It is journaled, but not sent. */
   refusal?: VoteRefusalCode;
 };

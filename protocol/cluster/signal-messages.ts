@@ -3,6 +3,7 @@
 import { GROUPS_MAX } from '../district/district.ts';
 import { count, Type } from '../schema.ts';
 import { CALLS_MAX, callKindSchema } from './calls.ts';
+import { omitsHistory } from './consensus-messages.ts';
 import { entityId, flowFields, milliseconds, text } from './event-fields.ts';
 import { nameSchema } from './log-commands.ts';
 import { type MessageDefinition, optional, reply, required } from './message-definition.ts';
@@ -148,6 +149,7 @@ export const signalMessages = {
       ),
       forecast: optional(Type.Boolean(), 'True if the nodes should also send `node.forecast`.'),
       stateFrom: optional(nameSchema, 'The node that should also respond with `node.state`.'),
+      omitsHistory,
     }),
   },
   'phases.tell': {

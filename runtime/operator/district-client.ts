@@ -74,6 +74,8 @@ export interface DistrictClient {
 export interface ClientOptions extends KeyOptions {
   /** True if the caller proposes no commands, so that the operator key is not required. */
   readonly onlyWatches?: boolean;
+  /** True if the caller reads the state's history, which a client may otherwise not fetch. */
+  readonly needsHistory?: boolean;
   /** The user who is recorded as the author of commands that have no audit data of their own. */
   readonly user?: string;
   /** Receives every event that the client observes, from the start of the connection. */

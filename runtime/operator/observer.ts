@@ -143,6 +143,7 @@ class JoinedObserver implements Observer {
         onConnection: (host) => this.reports.arrivals.recordConnection(host),
       }),
       seal: keyring,
+      omitsHistory: !options.needsHistory,
       failed: (reason) => this.#failure.fail(new OperatorError(reason)),
     });
     this.node.watch((event) => {

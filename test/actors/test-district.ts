@@ -83,10 +83,10 @@ export class TestDistrict {
   readonly safetyChecker;
   readonly #cabinets = new Map<string, ReturnType<TestDistrict['cabinet']>>();
 
-  constructor(count: number, seed = 1) {
+  constructor(count: number, seed = 1, { isUnicast = false } = {}) {
     this.district = createDistrictConfig(count);
     const later = (fn: () => void, ms: number) => this.clock.setTimeout(fn, ms);
-    this.network = new MemoryNetwork({ random: seeded(seed), later });
+    this.network = new MemoryNetwork({ random: seeded(seed), later, isUnicast });
     this.safetyChecker = createSafetyChecker(this.district.intersections);
   }
 

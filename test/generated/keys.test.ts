@@ -22,8 +22,16 @@ const usual = {
     host: '127.0.0.1', port: 6000, digest: 'aaaaaaaaaaaaaaaaaaaaaa',
     root: 'AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA',
     key: 'AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA', claim: { proof: 'x', grant: 'x' },
+    asks: true,
   },
   'lamps.keysStored': { type: 'lamps.keysStored', digest: 'aaaaaaaaaaaaaaaaaaaaaa' },
+  'membership.announce': {
+    type: 'membership.announce', from: 'a', group: 'g', incarnation: 1, bytes: 100, district: 'd',
+    host: '127.0.0.1', port: 6000, store: 'sa', phase: 'joining', asks: true, versions: [1, 1],
+    features: ['x'], contract: '0123456789abcdef',
+    intersection: { id: 'x', digest: '0123456789abcdef' }, leader: 'a', term: 1, isRetired: true,
+    log: { lastIndex: 1, lastTerm: 1 }, awaitsLog: true, alarms: true, forecast: true,
+  },
   'wire.keysChanged': {
     type: 'wire.keysChanged',
     status: {
@@ -31,12 +39,13 @@ const usual = {
       root: 'AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA',
     },
   },
-  'wire.opened': { type: 'wire.opened', host: '127.0.0.1', port: 6000, isUnicast: true },
+  'wire.opened': { type: 'wire.opened', host: '127.0.0.1', port: 6000 },
 };
 const events = {
   ...usual,
   'keys.ask, district other': { ...usual['keys.ask'], district: 'other' },
   'keys.ask, from c': { ...usual['keys.ask'], from: 'c' },
+  'keys.report, asks false': { ...usual['keys.report'], asks: false },
   'keys.report, claim x': { ...usual['keys.report'], claim: { proof: 'x' } },
   'keys.report, digest bbbbbbbbbbbbbbbbbbbbbb': {
     ...usual['keys.report'], digest: 'bbbbbbbbbbbbbbbbbbbbbb',
@@ -46,11 +55,34 @@ const events = {
   'keys.report, key EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE': {
     ...usual['keys.report'], key: 'EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE',
   },
+  'membership.announce, alarms false': { ...usual['membership.announce'], alarms: false },
+  'membership.announce, asks false': { ...usual['membership.announce'], asks: false },
+  'membership.announce, awaitsLog false': { ...usual['membership.announce'], awaitsLog: false },
+  'membership.announce, district other': { ...usual['membership.announce'], district: 'other' },
+  'membership.announce, features none': { ...usual['membership.announce'], features: [] },
+  'membership.announce, forecast false': { ...usual['membership.announce'], forecast: false },
+  'membership.announce, from c, leader c, store sc': {
+    ...usual['membership.announce'], from: 'c', store: 'sc', leader: 'c',
+  },
+  'membership.announce, isRetired false': { ...usual['membership.announce'], isRetired: false },
+  'membership.announce, leader b': { ...usual['membership.announce'], leader: 'b' },
+  'membership.announce, log 1 0': {
+    ...usual['membership.announce'], log: { lastIndex: 1, lastTerm: 0 },
+  },
+  'membership.announce, no intersection': {
+    type: 'membership.announce', from: 'a', group: 'g', incarnation: 1, bytes: 100, district: 'd',
+    host: '127.0.0.1', port: 6000, store: 'sa', phase: 'joining', asks: true, versions: [1, 1],
+    features: ['x'], contract: '0123456789abcdef', leader: 'a', term: 1, isRetired: true,
+    log: { lastIndex: 1, lastTerm: 1 }, awaitsLog: true, alarms: true, forecast: true,
+  },
+  'membership.announce, phase member': { ...usual['membership.announce'], phase: 'member' },
+  'membership.announce, store other': { ...usual['membership.announce'], store: 'other' },
+  'membership.announce, term 2': { ...usual['membership.announce'], term: 2 },
   'wire.keysChanged, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb': {
     ...usual['wire.keysChanged'],
     status: { digest: 'bbbbbbbbbbbbbbbbbbbbbb', stored: 'bbbbbbbbbbbbbbbbbbbbbb' },
   },
-  'wire.opened, isUnicast false': { ...usual['wire.opened'], isUnicast: false },
+  'wire.opened, isUnicast true': { ...usual['wire.opened'], isUnicast: true },
 };
 
 const given = (moves: string, table: string) =>
@@ -60,10 +92,10 @@ const given = (moves: string, table: string) =>
   });
 
 given('a node', `
-  starts in reporting.silent & fetching.idle
-    address = null; status = null; driver = null; sources = []
+  starts in reporting.silent & tracking & fetching.idle
+    address = null; isUnicast = false; reported = []; status = null; driver = null; sources = []
   wire.opened → stays; address = {host: 127.0.0.1, port: 6000}
-  wire.opened, isUnicast false → stays; address = {host: 127.0.0.1, port: 6000}
+  wire.opened, isUnicast true → stays; address = {host: 127.0.0.1, port: 6000}; isUnicast = true
   keys.ask → stays
   keys.ask, district other → stays
   keys.ask, from c → stays
@@ -80,15 +112,49 @@ given('a node', `
   keys.report, digest bbbbbbbbbbbbbbbbbbbbbb → stays
   keys.report, key EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE → stays
   keys.report, claim x → stays
+  keys.report, asks false → stays
+  membership.announce → stays
+  membership.announce, from c, leader c, store sc → stays
+  membership.announce, district other → stays
+  membership.announce, store other → stays
+  membership.announce, phase member → stays
+  membership.announce, asks false → stays
+  membership.announce, features none → stays
+  membership.announce, no intersection → stays
+  membership.announce, leader b → stays
+  membership.announce, term 2 → stays
+  membership.announce, isRetired false → stays
+  membership.announce, log 1 0 → stays
+  membership.announce, awaitsLog false → stays
+  membership.announce, alarms false → stays
+  membership.announce, forecast false → stays
 `);
 
 given('a node; wire.opened', `
-  in reporting.silent & fetching.idle
+  in reporting.silent & tracking & fetching.idle
   wire.opened → stays
+  wire.opened, isUnicast true → stays; isUnicast = true
+`);
+
+given('a node; wire.opened, isUnicast true', `
+  in reporting.silent & tracking & fetching.idle
+  keys.report → stays; reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]
+  keys.report, from c → stays
+    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]
+  keys.report, district other → stays
+    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]
+  keys.report, digest bbbbbbbbbbbbbbbbbbbbbb → stays
+    reported = [{host: 127.0.0.1, port: 6000, digest: bbbbbbbbbbbbbbbbbbbbbb}]
+  keys.report, key EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE → stays
+    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]
+  keys.report, claim x → stays
+    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]
+  keys.report, asks false → stays
+    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]
 `);
 
 given('a node; wire.keysChanged', `
-  in reporting.periodic & fetching.idle
+  in reporting.periodic & tracking & fetching.idle
   wire.keysChanged → stays
   wire.keysChanged, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb → stays
     status.digest = bbbbbbbbbbbbbbbbbbbbbb; status.stored = bbbbbbbbbbbbbbbbbbbbbb; status.root =
@@ -104,11 +170,26 @@ given('a node; wire.keysChanged', `
   keys.report, key EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE → stays
     reportInterval of reporting.periodic in 1537 ms
   keys.report, claim x → stays; reportInterval of reporting.periodic in 1537 ms
+  keys.report, asks false → stays; reportInterval of reporting.periodic in 1537 ms
+  membership.announce, from c, leader c, store sc → stays
+  membership.announce, district other → stays
+  membership.announce, store other → stays
+  membership.announce, phase member → stays
+  membership.announce, asks false → stays
+  membership.announce, features none → stays
+  membership.announce, no intersection → stays
+  membership.announce, leader b → stays
+  membership.announce, term 2 → stays
+  membership.announce, isRetired false → stays
+  membership.announce, log 1 0 → stays
+  membership.announce, awaitsLog false → stays
+  membership.announce, alarms false → stays
+  membership.announce, forecast false → stays
   wait → stays; reportInterval of reporting.periodic in 1537 ms
 `);
 
 given('a node; wire.keysChanged, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb', `
-  in reporting.silent & fetching.idle
+  in reporting.silent & tracking & fetching.idle
   wire.keysChanged, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb → stays
   keys.report, from c → fetching.busy
     says keys.differ {host: 127.0.0.1, port: 6000}
@@ -126,15 +207,19 @@ given('a node; wire.keysChanged, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbb
     says keys.differ {host: 127.0.0.1, port: 6000}
     sources = [AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
     fetchPeriod of fetching.busy in 500 ms
+  keys.report, asks false → fetching.busy
+    says keys.differ {host: 127.0.0.1, port: 6000}
+    sources = [AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
+    fetchPeriod of fetching.busy in 500 ms
 `);
 
 given('a node; lamps.keysStored', `
-  in reporting.silent & fetching.idle
+  in reporting.silent & tracking & fetching.idle
   lamps.keysStored → stays
 `);
 
 given('a node; wire.opened; wire.keysChanged', `
-  in reporting.periodic & fetching.idle
+  in reporting.periodic & tracking & fetching.idle
   keys.ask → stays
     says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000, root:
       AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA, digest: aaaaaaaaaaaaaaaaaaaaaa}}
@@ -152,8 +237,99 @@ given('a node; wire.opened; wire.keysChanged', `
     reportInterval of reporting.periodic in 1537 ms
 `);
 
+given('a node; wire.opened, isUnicast true; wire.keysChanged', `
+  in reporting.periodic & tracking & fetching.idle
+  keys.report → stays
+    says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000, root:
+      AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA, digest: aaaaaaaaaaaaaaaaaaaaaa}, neededBy:
+      [{host: 127.0.0.1, port: 6000}]}
+    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]
+    reportInterval of reporting.periodic in 1537 ms
+  keys.report, from c → stays
+    says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000, root:
+      AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA, digest: aaaaaaaaaaaaaaaaaaaaaa}, neededBy:
+      [{host: 127.0.0.1, port: 6000}]}
+    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]
+    reportInterval of reporting.periodic in 1537 ms
+  keys.report, district other → stays
+    says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000, root:
+      AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA, digest: aaaaaaaaaaaaaaaaaaaaaa}, neededBy:
+      [{host: 127.0.0.1, port: 6000}]}
+    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]
+    reportInterval of reporting.periodic in 1537 ms
+  keys.report, digest bbbbbbbbbbbbbbbbbbbbbb → fetching.busy
+    says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000, root:
+      AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA, digest: aaaaaaaaaaaaaaaaaaaaaa}, neededBy:
+      [{host: 127.0.0.1, port: 6000}]}
+    says keys.differ {host: 127.0.0.1, port: 6000}
+    reported = [{host: 127.0.0.1, port: 6000, digest: bbbbbbbbbbbbbbbbbbbbbb}]; sources =
+      [AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
+    fetchPeriod of fetching.busy in 500 ms
+  keys.report, key EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE → stays
+    says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000, root:
+      AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA, digest: aaaaaaaaaaaaaaaaaaaaaa}, neededBy:
+      [{host: 127.0.0.1, port: 6000}]}
+    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]
+    reportInterval of reporting.periodic in 1537 ms
+  keys.report, claim x → stays
+    says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000, root:
+      AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA, digest: aaaaaaaaaaaaaaaaaaaaaa}, neededBy:
+      [{host: 127.0.0.1, port: 6000}]}
+    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]
+    reportInterval of reporting.periodic in 1537 ms
+  keys.report, asks false → stays
+    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]
+    reportInterval of reporting.periodic in 1537 ms
+  wait → stays
+    says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000, root:
+      AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA, digest: aaaaaaaaaaaaaaaaaaaaaa, asks: true},
+      knownTo: [], isForQuiet: true}
+    reportInterval of reporting.periodic in 1537 ms
+`);
+
+given('a node; wire.opened, isUnicast true; wire.keysChanged, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb', `
+  in reporting.silent & tracking & fetching.idle
+  keys.report, from c → fetching.busy
+    says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000,
+      digest: bbbbbbbbbbbbbbbbbbbbbb}, neededBy: [{host: 127.0.0.1, port: 6000}]}
+    says keys.differ {host: 127.0.0.1, port: 6000}
+    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]; sources =
+      [AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
+    fetchPeriod of fetching.busy in 500 ms
+  keys.report, district other → fetching.busy
+    says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000,
+      digest: bbbbbbbbbbbbbbbbbbbbbb}, neededBy: [{host: 127.0.0.1, port: 6000}]}
+    says keys.differ {host: 127.0.0.1, port: 6000}
+    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]; sources =
+      [AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
+    fetchPeriod of fetching.busy in 500 ms
+  keys.report, digest bbbbbbbbbbbbbbbbbbbbbb → stays
+    says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000,
+      digest: bbbbbbbbbbbbbbbbbbbbbb}, neededBy: [{host: 127.0.0.1, port: 6000}]}
+    reported = [{host: 127.0.0.1, port: 6000, digest: bbbbbbbbbbbbbbbbbbbbbb}]
+  keys.report, key EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE → fetching.busy
+    says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000,
+      digest: bbbbbbbbbbbbbbbbbbbbbb}, neededBy: [{host: 127.0.0.1, port: 6000}]}
+    says keys.differ {host: 127.0.0.1, port: 6000}
+    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]; sources =
+      [EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE]
+    fetchPeriod of fetching.busy in 500 ms
+  keys.report, claim x → fetching.busy
+    says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000,
+      digest: bbbbbbbbbbbbbbbbbbbbbb}, neededBy: [{host: 127.0.0.1, port: 6000}]}
+    says keys.differ {host: 127.0.0.1, port: 6000}
+    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]; sources =
+      [AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
+    fetchPeriod of fetching.busy in 500 ms
+  keys.report, asks false → fetching.busy
+    says keys.differ {host: 127.0.0.1, port: 6000}
+    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]; sources =
+      [AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
+    fetchPeriod of fetching.busy in 500 ms
+`);
+
 given('a node; wire.keysChanged; wire.keysChanged, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb', `
-  in reporting.periodic & fetching.idle
+  in reporting.periodic & tracking & fetching.idle
   keys.report, from c → fetching.busy
     says keys.differ {host: 127.0.0.1, port: 6000}
     sources = [AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
@@ -172,15 +348,19 @@ given('a node; wire.keysChanged; wire.keysChanged, status bbbbbbbbbbbbbbbbbbbbbb
     says keys.differ {host: 127.0.0.1, port: 6000}
     sources = [AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
     fetchPeriod of fetching.busy in 500 ms
+  keys.report, asks false → fetching.busy
+    says keys.differ {host: 127.0.0.1, port: 6000}
+    sources = [AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
+    fetchPeriod of fetching.busy in 500 ms
 `);
 
 given('a node; wire.keysChanged; lamps.keysStored', `
-  in reporting.periodic & fetching.idle
+  in reporting.periodic & tracking & fetching.idle
   lamps.keysStored → stays
 `);
 
 given('a node; wire.keysChanged; keys.report, digest bbbbbbbbbbbbbbbbbbbbbb', `
-  in reporting.periodic & fetching.busy
+  in reporting.periodic & tracking & fetching.busy
   keys.report → stays; reportInterval of reporting.periodic in 1537 ms
   keys.report, from c → stays; reportInterval of reporting.periodic in 1537 ms
   keys.report, district other → stays; reportInterval of reporting.periodic in 1537 ms
@@ -188,11 +368,12 @@ given('a node; wire.keysChanged; keys.report, digest bbbbbbbbbbbbbbbbbbbbbb', `
   keys.report, key EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE → stays
     reportInterval of reporting.periodic in 1537 ms
   keys.report, claim x → stays; reportInterval of reporting.periodic in 1537 ms
+  keys.report, asks false → stays; reportInterval of reporting.periodic in 1537 ms
   wait → fetching.idle; sources = []; no fetchPeriod of fetching.busy
 `);
 
 given('a node; wire.keysChanged, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb; keys.report', `
-  in reporting.silent & fetching.busy
+  in reporting.silent & tracking & fetching.busy
   keys.report, from c → stays
   keys.report, district other → stays
   keys.report, digest bbbbbbbbbbbbbbbbbbbbbb → stays
@@ -201,10 +382,11 @@ given('a node; wire.keysChanged, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbb
     sources = [AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA,
       EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE]
   keys.report, claim x → stays
+  keys.report, asks false → stays
 `);
 
 given('a node; wire.keysChanged, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb; keys.report, key EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE', `
-  in reporting.silent & fetching.busy
+  in reporting.silent & tracking & fetching.busy
   keys.report, from c → stays
     says keys.differ {host: 127.0.0.1, port: 6000}
     sources = [EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE,
@@ -218,10 +400,145 @@ given('a node; wire.keysChanged, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbb
     says keys.differ {host: 127.0.0.1, port: 6000}
     sources = [EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE,
       AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
+  keys.report, asks false → stays
+    says keys.differ {host: 127.0.0.1, port: 6000}
+    sources = [EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE,
+      AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
+`);
+
+given('a node; wire.opened, isUnicast true; wire.keysChanged; wire.keysChanged, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb', `
+  in reporting.periodic & tracking & fetching.idle
+  keys.report, from c → fetching.busy
+    says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000,
+      digest: bbbbbbbbbbbbbbbbbbbbbb}, neededBy: [{host: 127.0.0.1, port: 6000}]}
+    says keys.differ {host: 127.0.0.1, port: 6000}
+    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]; sources =
+      [AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
+    fetchPeriod of fetching.busy in 500 ms
+  keys.report, district other → fetching.busy
+    says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000,
+      digest: bbbbbbbbbbbbbbbbbbbbbb}, neededBy: [{host: 127.0.0.1, port: 6000}]}
+    says keys.differ {host: 127.0.0.1, port: 6000}
+    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]; sources =
+      [AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
+    fetchPeriod of fetching.busy in 500 ms
+  keys.report, digest bbbbbbbbbbbbbbbbbbbbbb → stays
+    says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000,
+      digest: bbbbbbbbbbbbbbbbbbbbbb}, neededBy: [{host: 127.0.0.1, port: 6000}]}
+    reported = [{host: 127.0.0.1, port: 6000, digest: bbbbbbbbbbbbbbbbbbbbbb}]
+    reportInterval of reporting.periodic in 1537 ms
+  keys.report, key EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE → fetching.busy
+    says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000,
+      digest: bbbbbbbbbbbbbbbbbbbbbb}, neededBy: [{host: 127.0.0.1, port: 6000}]}
+    says keys.differ {host: 127.0.0.1, port: 6000}
+    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]; sources =
+      [EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE]
+    fetchPeriod of fetching.busy in 500 ms
+  keys.report, claim x → fetching.busy
+    says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000,
+      digest: bbbbbbbbbbbbbbbbbbbbbb}, neededBy: [{host: 127.0.0.1, port: 6000}]}
+    says keys.differ {host: 127.0.0.1, port: 6000}
+    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]; sources =
+      [AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
+    fetchPeriod of fetching.busy in 500 ms
+  keys.report, asks false → fetching.busy
+    says keys.differ {host: 127.0.0.1, port: 6000}
+    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]; sources =
+      [AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
+    fetchPeriod of fetching.busy in 500 ms
+`);
+
+given('a node; wire.opened, isUnicast true; wire.keysChanged; keys.report, digest bbbbbbbbbbbbbbbbbbbbbb', `
+  in reporting.periodic & tracking & fetching.busy
+  keys.report, from c → stays
+    says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000, root:
+      AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA, digest: aaaaaaaaaaaaaaaaaaaaaa}, neededBy:
+      [{host: 127.0.0.1, port: 6000}]}
+    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]
+    reportInterval of reporting.periodic in 1537 ms
+  keys.report, district other → stays
+    says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000, root:
+      AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA, digest: aaaaaaaaaaaaaaaaaaaaaa}, neededBy:
+      [{host: 127.0.0.1, port: 6000}]}
+    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]
+    reportInterval of reporting.periodic in 1537 ms
+  keys.report, digest bbbbbbbbbbbbbbbbbbbbbb → stays
+    says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000, root:
+      AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA, digest: aaaaaaaaaaaaaaaaaaaaaa}, neededBy:
+      [{host: 127.0.0.1, port: 6000}]}
+  keys.report, key EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE → stays
+    says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000, root:
+      AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA, digest: aaaaaaaaaaaaaaaaaaaaaa}, neededBy:
+      [{host: 127.0.0.1, port: 6000}]}
+    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]
+    reportInterval of reporting.periodic in 1537 ms
+  keys.report, claim x → stays
+    says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000, root:
+      AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA, digest: aaaaaaaaaaaaaaaaaaaaaa}, neededBy:
+      [{host: 127.0.0.1, port: 6000}]}
+    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]
+    reportInterval of reporting.periodic in 1537 ms
+  keys.report, asks false → stays
+    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]
+    reportInterval of reporting.periodic in 1537 ms
+  membership.announce → stays; reported = []
+`);
+
+given('a node; wire.opened, isUnicast true; wire.keysChanged, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb; keys.report', `
+  in reporting.silent & tracking & fetching.busy
+  keys.report, from c → stays
+    says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000,
+      digest: bbbbbbbbbbbbbbbbbbbbbb}, neededBy: [{host: 127.0.0.1, port: 6000}]}
+  keys.report, district other → stays
+    says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000,
+      digest: bbbbbbbbbbbbbbbbbbbbbb}, neededBy: [{host: 127.0.0.1, port: 6000}]}
+  keys.report, digest bbbbbbbbbbbbbbbbbbbbbb → stays
+    says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000,
+      digest: bbbbbbbbbbbbbbbbbbbbbb}, neededBy: [{host: 127.0.0.1, port: 6000}]}
+    reported = [{host: 127.0.0.1, port: 6000, digest: bbbbbbbbbbbbbbbbbbbbbb}]
+  keys.report, key EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE → stays
+    says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000,
+      digest: bbbbbbbbbbbbbbbbbbbbbb}, neededBy: [{host: 127.0.0.1, port: 6000}]}
+    says keys.differ {host: 127.0.0.1, port: 6000}
+    sources = [AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA,
+      EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE]
+  keys.report, claim x → stays
+    says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000,
+      digest: bbbbbbbbbbbbbbbbbbbbbb}, neededBy: [{host: 127.0.0.1, port: 6000}]}
+  keys.report, asks false → stays
+`);
+
+given('a node; wire.opened, isUnicast true; wire.keysChanged, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb; keys.report, key EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE', `
+  in reporting.silent & tracking & fetching.busy
+  keys.report, from c → stays
+    says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000,
+      digest: bbbbbbbbbbbbbbbbbbbbbb}, neededBy: [{host: 127.0.0.1, port: 6000}]}
+    says keys.differ {host: 127.0.0.1, port: 6000}
+    sources = [EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE,
+      AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
+  keys.report, district other → stays
+    says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000,
+      digest: bbbbbbbbbbbbbbbbbbbbbb}, neededBy: [{host: 127.0.0.1, port: 6000}]}
+    says keys.differ {host: 127.0.0.1, port: 6000}
+    sources = [EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE,
+      AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
+  keys.report, key EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE → stays
+    says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000,
+      digest: bbbbbbbbbbbbbbbbbbbbbb}, neededBy: [{host: 127.0.0.1, port: 6000}]}
+  keys.report, claim x → stays
+    says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000,
+      digest: bbbbbbbbbbbbbbbbbbbbbb}, neededBy: [{host: 127.0.0.1, port: 6000}]}
+    says keys.differ {host: 127.0.0.1, port: 6000}
+    sources = [EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE,
+      AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
+  keys.report, asks false → stays
+    says keys.differ {host: 127.0.0.1, port: 6000}
+    sources = [EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE,
+      AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
 `);
 
 given('a node; wire.keysChanged; wire.keysChanged, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb; keys.report', `
-  in reporting.periodic & fetching.busy
+  in reporting.periodic & tracking & fetching.busy
   keys.report, from c → stays
   keys.report, district other → stays
   keys.report, digest bbbbbbbbbbbbbbbbbbbbbb → stays
@@ -231,10 +548,11 @@ given('a node; wire.keysChanged; wire.keysChanged, status bbbbbbbbbbbbbbbbbbbbbb
     sources = [AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA,
       EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE]
   keys.report, claim x → stays
+  keys.report, asks false → stays
 `);
 
 given('a node; wire.keysChanged; wire.keysChanged, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb; keys.report, key EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE', `
-  in reporting.periodic & fetching.busy
+  in reporting.periodic & tracking & fetching.busy
   keys.report, from c → stays
     says keys.differ {host: 127.0.0.1, port: 6000}
     sources = [EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE,
@@ -248,10 +566,24 @@ given('a node; wire.keysChanged; wire.keysChanged, status bbbbbbbbbbbbbbbbbbbbbb
     says keys.differ {host: 127.0.0.1, port: 6000}
     sources = [EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE,
       AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
+  keys.report, asks false → stays
+    says keys.differ {host: 127.0.0.1, port: 6000}
+    sources = [EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE,
+      AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
+`);
+
+given('a node; wire.keysChanged, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb; keys.report; wire.opened, isUnicast true', `
+  in reporting.silent & tracking & fetching.busy
+  keys.report, key EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE → stays
+    says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000,
+      digest: bbbbbbbbbbbbbbbbbbbbbb}, neededBy: [{host: 127.0.0.1, port: 6000}]}
+    says keys.differ {host: 127.0.0.1, port: 6000}
+    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]; sources =
+      [AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA, EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE]
 `);
 
 given('a node; wire.keysChanged, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb; keys.report, key EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE; wire.keysChanged', `
-  in reporting.periodic & fetching.busy
+  in reporting.periodic & tracking & fetching.busy
   keys.report, digest bbbbbbbbbbbbbbbbbbbbbb → stays
     says keys.differ {host: 127.0.0.1, port: 6000}
     sources = [EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE,

@@ -25,14 +25,18 @@ class Network {
   readonly #running = new Map<number, PeerExchange>();
   isDropped = (_from: number, _to: number) => false;
   ignoredCount = 0;
+  /** The hosts whose hellos lack the fields of this release. */
+  readonly oldHosts = new Set<number>();
 
   start(host: number, ...seeds: number[]): PeerExchange {
     const address = addressOf(host);
     const exchange = new PeerExchange({
       address,
       now: this.clock.now,
-      send: (target, hello) => {
+      send: (target, current) => {
         const to = hostOf(target);
+        const { quiet: _quiet, asks: _asks, ...old } = current;
+        const hello = this.oldHosts.has(host) || this.oldHosts.has(to) ? old : current;
         this.sent.push({ from: host, to, hello });
         if (this.isDropped(host, to)) return;
         this.clock.setTimeout(() => this.#running.get(to)?.receive(hello, address), 1);
@@ -53,6 +57,11 @@ class Network {
 
   kill(host: number): void {
     this.#running.delete(host);
+  }
+
+  /** Reports a lost TCP connection from `host` to `peer`. */
+  loseConnection(host: number, peer: number): void {
+    this.#running.get(host)?.checkPeers(({ address }) => hostOf(address) === peer);
   }
 
   run(ms: number): void {
@@ -76,11 +85,11 @@ const hostOf = ({ host }: Address): number =>
     .slice(2)
     .reduce((sum, octet) => sum * 256 + Number(octet), 0);
 
-/** Starts hosts 1 to `count` with host 1 as their only seed, and runs them for a minute. */
-const startConnected = (count: number): Network => {
+/** Starts hosts 1 to `count` with host 1 as their only seed, and runs them for a while. */
+const startConnected = (count: number, forMs = 60_000): Network => {
   const network = new Network();
   for (const host of range(1, count)) network.start(host, 1);
-  network.run(60_000);
+  network.run(forMs);
   network.sent.length = 0;
   return network;
 };
@@ -116,19 +125,70 @@ test('a peer list that exceeds one datagram is split', () => {
   );
 });
 
-test('at rest, each host sends each peer one hello without a list every five seconds', () => {
-  const network = startConnected(5);
-  network.run(50_000);
+/** Long enough for the Trickle timers to reach their longest interval. */
+const REST_MS = 660_000;
+
+test('at rest, two quiet peers exchange a hello without a list every few minutes', () => {
+  const network = startConnected(5, REST_MS);
+  network.run(REST_MS);
   const between = network.sent.filter(({ from, to }) => from === 2 && to === 3);
-  expect(between).toHaveLength(10);
+  expect(between.length).toBeGreaterThanOrEqual(1);
+  expect(between.length).toBeLessThanOrEqual(3);
   expect(network.sent.filter(({ hello }) => hello.peers)).toEqual([]);
+  network.expectConnected(range(1, 5));
+});
+
+test('a peer that is not quiet gets a hello every five seconds, and times out unasked', () => {
+  const network = startConnected(3, REST_MS);
+  network.oldHosts.add(4);
+  network.start(4, 1);
+  network.run(60_000);
+  network.sent.length = 0;
+  network.run(50_000);
+  expect(network.sent.filter(({ from, to }) => from === 2 && to === 4)).toHaveLength(10);
+  expect(network.sent.filter(({ from, to }) => from === 2 && to === 3).length).toBeLessThan(2);
+  network.kill(4);
+  network.run(PEER_TIMEOUT_MS + TICK_MS);
+  network.expectConnected([1, 2, 3]);
+});
+
+test('a command is found at once after a long rest, and does not end the rest of the others', () => {
+  const network = startConnected(8, REST_MS);
+  const command = network.start(9, 1);
+  network.run(20);
+  network.expectConnected(range(1, 9));
+  network.run(10_000);
+  command.leave();
+  network.kill(9);
+  network.run(30_000);
+  // This network also probes a seed that is connected.
+  const isOther = (host: number) => host !== 1 && host !== 9;
+  const hellos = network.sent.filter(({ from, to }) => isOther(from) && isOther(to));
+  expect(hellos.length).toBeLessThanOrEqual(7 * 6);
+});
+
+test('a host that vanishes unnoticed is dropped by everybody within twelve minutes', () => {
+  const network = startConnected(5, REST_MS);
+  network.kill(5);
+  network.run(720_000);
+  network.expectConnected(range(1, 4));
+});
+
+test('no quiet peer is dropped in two hours with 30 % loss', () => {
+  const network = startConnected(3);
+  const random = seeded(2);
+  network.isDropped = () => random() < 0.3;
+  for (let minute = 0; minute < 120; minute += 1) {
+    network.run(60_000);
+    network.expectConnected(range(1, 3));
+  }
 });
 
 test('a long partition heals after the only seed has died', () => {
-  const network = startConnected(5);
+  const network = startConnected(5, REST_MS);
   network.kill(1);
   network.isDropped = (from, to) => from <= 3 !== to <= 3;
-  network.run(600_000);
+  network.run(REST_MS);
   network.expectConnected([2, 3]);
   network.isDropped = () => false;
   network.run(2_500);
@@ -136,13 +196,14 @@ test('a long partition heals after the only seed has died', () => {
 });
 
 test.each([0, 60_000])('a host that was down for %i ms rejoins although its seed is dead', (ms) => {
-  const network = startConnected(4);
+  const network = startConnected(4, REST_MS);
   network.kill(1);
-  network.run(PEER_TIMEOUT_MS + 5_000);
+  network.run(REST_MS);
   network.kill(2);
+  network.loseConnection(3, 2);
   network.run(ms);
   network.start(2, 1);
-  network.run(5_500);
+  network.run(2_500);
   network.expectConnected([2, 3, 4]);
 });
 

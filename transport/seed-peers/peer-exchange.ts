@@ -12,6 +12,12 @@
  * differ, the hellos also list those peers. A listed address receives hellos, but no broadcasts
  * until it has been activated. Once the peers know each other, the seeds are no longer needed.
  *
+ * **At rest.** Two quiet peers (`protocol/cluster/quiet-feature.ts`) exchange hellos ever more rarely
+ * while their checksums are equal, by one Trickle timer for each pair. Silence therefore proves
+ * nothing, and a quiet peer times out only after it has been asked for a hello. It is asked when the
+ * timer is due, when another peer's list lacks it, and when the caller has a reason (`checkPeers`).
+ * Any other peer expects a hello in every interval, and sends one.
+ *
  * **Lost peers.** A peer that leaves or times out is still probed, so that a partition heals and a
  * restarted node is found even if every seed is down. It is probed for a multiple of the time for
  * which it was active: days for a node, and minutes for a command.
@@ -21,8 +27,14 @@
  * failure.
  */
 import { createHash, createHmac, randomBytes } from 'node:crypto';
-import type { Address } from '../transport.ts';
-import { formatAddress, HELLO_PEERS_MAX, type Hello, parseAddress } from './peer-hello.ts';
+import {
+  advanceTrickle,
+  suppressTrickle,
+  TRICKLE_START,
+  type TrickleTimer,
+} from '../../protocol/trickle.ts';
+import { type Address, formatAddress, type RecipientFilter } from '../transport.ts';
+import { HELLO_PEERS_MAX, type Hello, parseAddress } from './peer-hello.ts';
 
 /** Maximum number of known addresses. When the limit is reached, inactive ones are evicted. */
 export const PEERS_MAX = 256;
@@ -32,11 +44,13 @@ export const TICK_MS = 500;
 const NEW_PEER_MS = 2_000;
 /** Interval between hellos to a new peer. It exceeds the round trip of a slow link. */
 const NEW_PEER_INTERVAL_MS = 1_000;
-/** Interval between hellos to an active peer. */
+/** Interval between hellos to an active peer, and the round of the Trickle timers. */
 const HELLO_INTERVAL_MS = 5_000;
+/** The interval between quiet peers grows to 320 s. */
+const DOUBLINGS_MAX = 6;
 /** Interval between hellos to a seed, and to a peer that is inactive or overdue. */
 const PROBE_INTERVAL_MS = 2_000;
-/** Time without a hello after which a peer no longer receives broadcasts. */
+/** Time without an expected hello after which a peer no longer receives broadcasts. */
 export const PEER_TIMEOUT_MS = 20_000;
 /** An inactive peer is retained for this multiple of its active time, within the two limits. */
 const RETENTION_FACTOR = 50;
@@ -76,6 +90,12 @@ interface Peer {
   newAtMs: number;
   receivedAtMs: number;
   sentAtMs: number;
+  trickle: TrickleTimer;
+  roundAtMs: number;
+  /** Since when a hello of the peer has been awaited. */
+  askedAtMs: number | undefined;
+  /** True if the peer awaits a hello. The next tick sends it, which limits the effect of replays. */
+  isAsking: boolean;
   /** The total time for which the peer has been active. */
   activeMs: number;
 }
@@ -111,23 +131,26 @@ export class PeerExchange {
     return [...this.#peers.values()].some(({ state }) => state === 'listed');
   }
 
-  /** Returns the active peers, but of the quiet ones only those at the TCP addresses `neededBy`. */
-  selectRecipients(neededBy?: readonly Address[]): readonly Address[] {
-    if (!neededBy) return this.#active;
-    const isNeeded = ({ isQuiet, address, tcpPort }: Peer) =>
-      !isQuiet || neededBy.some(({ host, port }) => host === address.host && port === tcpPort);
-    return [...this.#peers.values()]
-      .filter((peer) => peer.state === 'active' && isNeeded(peer))
-      .map(({ address }) => address);
+  /** Returns the active peers that pass a filter. */
+  selectRecipients(isRecipient?: RecipientFilter): readonly Address[] {
+    return isRecipient
+      ? this.#filterActive(isRecipient).map(({ address }) => address)
+      : this.#active;
+  }
+
+  /** Asks the active peers that pass a filter for a hello. Those that do not respond become lost. */
+  checkPeers(isInDoubt: RecipientFilter): void {
+    for (const peer of this.#filterActive(isInDoubt)) peer.askedAtMs ??= this.#options.now();
   }
 
   /** Expires peers, and sends the hellos that are due to peers and to the given seeds. */
   tick(seeds: readonly Address[]): void {
     const nowMs = this.#options.now();
     for (const [key, peer] of this.#peers) {
-      const silentMs = nowMs - peer.receivedAtMs;
-      if (peer.state === 'active' && silentMs > PEER_TIMEOUT_MS) this.#setState(peer, 'lost');
-      if (silentMs > computeRetentionMs(peer)) this.#peers.delete(key);
+      if (peer.state === 'active' && hasTimedOut(peer, nowMs)) this.#setState(peer, 'lost');
+      if (hasElapsed(peer.roundAtMs, HELLO_INTERVAL_MS, nowMs)) endRound(peer, nowMs);
+      const isExpired = nowMs - peer.receivedAtMs > computeRetentionMs(peer);
+      if (peer.state !== 'active' && isExpired) this.#peers.delete(key);
       else if (isHelloDue(peer, nowMs, this.#checksum)) this.#sendHello(peer);
     }
     const isSeedDue = this.#active.length === 0 || nowMs - this.#seedsSentAtMs >= PROBE_INTERVAL_MS;
@@ -171,13 +194,18 @@ export class PeerExchange {
     peer.checksum = hello.checksum;
     peer.isQuiet = hello.quiet === true;
     peer.tcpPort = hello.tcpPort ?? from.port;
+    peer.askedAtMs = undefined;
+    peer.isAsking ||= hello.asks === true;
     if (isNew) {
       peer.newAtMs = nowMs;
       this.#setState(peer, 'active');
       this.#sendHello(peer);
     }
-    if (hello.peers || hello.checksum === this.#checksum) this.#hasPeerList = true;
+    const isConsistent = hello.checksum === this.#checksum;
+    peer.trickle = isConsistent && !isNew ? suppressTrickle(peer.trickle) : TRICKLE_START;
+    if (hello.peers || isConsistent) this.#hasPeerList = true;
     for (const listed of hello.peers ?? []) this.#probeListed(listed, nowMs);
+    if (hello.peers && !isConsistent) this.#checkUnlisted([hello.from, ...hello.peers], peer);
   }
 
   /** Notifies the active peers that this process is closing. */
@@ -185,6 +213,23 @@ export class PeerExchange {
     for (const { address, state, token } of this.#peers.values()) {
       if (state !== 'active') continue;
       this.#options.send(address, { ...this.#buildHello(address, token), leaving: true });
+    }
+  }
+
+  #filterActive(filter: RecipientFilter): Peer[] {
+    return [...this.#peers.values()].filter(
+      ({ state, address: { host }, tcpPort: port, isQuiet }) =>
+        state === 'active' && filter({ address: { host, port }, isQuiet }),
+    );
+  }
+
+  /** The list of a new peer is still incomplete, so it is no evidence against anybody. */
+  #checkUnlisted(listed: readonly string[], { newAtMs }: Peer): void {
+    const nowMs = this.#options.now();
+    if (!hasElapsed(newAtMs, HELLO_INTERVAL_MS, nowMs)) return;
+    for (const [key, peer] of this.#peers) {
+      const isSilent = hasElapsed(peer.receivedAtMs, HELLO_INTERVAL_MS, nowMs);
+      if (isSilent && !listed.includes(key)) peer.askedAtMs ??= nowMs;
     }
   }
 
@@ -215,6 +260,10 @@ export class PeerExchange {
       newAtMs: nowMs,
       receivedAtMs: nowMs,
       sentAtMs: Number.NEGATIVE_INFINITY,
+      trickle: TRICKLE_START,
+      roundAtMs: nowMs,
+      askedAtMs: undefined,
+      isAsking: false,
       activeMs: 0,
     };
     this.#peers.set(key, peer);
@@ -246,8 +295,11 @@ export class PeerExchange {
     const { address } = peer;
     const { now, send } = this.#options;
     peer.sentAtMs = now();
+    peer.roundAtMs = peer.sentAtMs;
+    peer.isAsking = false;
     if (peer.state !== 'active') this.#options.introduce?.(address, 'probe');
-    const hello = this.#buildHello(address, peer.token);
+    const asks = peer.isQuiet && (peer.state !== 'active' || peer.askedAtMs !== undefined);
+    const hello: Hello = { ...this.#buildHello(address, peer.token), ...(asks && { asks }) };
     if (peer.state !== 'active' || peer.checksum === this.#checksum) {
       send(address, hello);
       return;
@@ -282,12 +334,27 @@ const computeRetentionMs = ({ activeMs }: Peer): number =>
   Math.min(Math.max(activeMs * RETENTION_FACTOR, RETENTION_MS_MIN), RETENTION_MS_MAX);
 
 /** Rounds to the nearest tick, because timers are never exact. */
+const hasElapsed = (sinceMs: number, durationMs: number, nowMs: number): boolean =>
+  nowMs - sinceMs + TICK_MS / 2 >= durationMs;
+
+const hasTimedOut = ({ isQuiet, askedAtMs, receivedAtMs }: Peer, nowMs: number): boolean =>
+  nowMs - (isQuiet ? (askedAtMs ?? nowMs) : receivedAtMs) > PEER_TIMEOUT_MS;
+
+const endRound = (peer: Peer, nowMs: number): void => {
+  const { timer, isDue } = advanceTrickle(peer.trickle, DOUBLINGS_MAX);
+  peer.trickle = timer;
+  peer.roundAtMs = nowMs;
+  if (isDue) peer.askedAtMs ??= nowMs;
+};
+
 const isHelloDue = (peer: Peer, nowMs: number, checksum: string): boolean =>
-  nowMs - peer.sentAtMs + TICK_MS / 2 >= computeIntervalMs(peer, nowMs, checksum);
+  peer.isAsking || hasElapsed(peer.sentAtMs, computeIntervalMs(peer, nowMs, checksum), nowMs);
 
 const computeIntervalMs = (peer: Peer, nowMs: number, checksum: string): number => {
   const { state, newAtMs, receivedAtMs } = peer;
   if (nowMs - newAtMs < NEW_PEER_MS && peer.checksum !== checksum) return NEW_PEER_INTERVAL_MS;
+  if (state === 'active' && peer.isQuiet)
+    return peer.askedAtMs === undefined ? Number.POSITIVE_INFINITY : PROBE_INTERVAL_MS;
   const isOverdue = nowMs - receivedAtMs > HELLO_INTERVAL_MS + 2 * TICK_MS;
   return state === 'active' && !isOverdue ? HELLO_INTERVAL_MS : PROBE_INTERVAL_MS;
 };

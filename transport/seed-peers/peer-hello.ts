@@ -38,6 +38,8 @@ export interface Hello {
   readonly checksum: string;
   /** True if the sender has the feature `quiet` (`protocol/cluster/quiet-feature.ts`). */
   readonly quiet?: true;
+  /** True if the sender waits for a hello in return. Only quiet peers ask each other. */
+  readonly asks?: true;
   /** The sender's TCP port, if it differs from the port in `from`. */
   readonly tcpPort?: number;
   /** Some or all of the sender's active peers. */
@@ -53,8 +55,6 @@ export type HelloFault =
   | 'unexpected MAC'
   | 'wrong key'
   | 'rate limit';
-
-export const formatAddress = ({ host, port }: Address): string => `${host}:${port}`;
 
 /** Parses `IP:PORT`. Returns undefined unless it is a unicast address in canonical form. */
 export const parseAddress = (text: string): Address | undefined => {
@@ -153,6 +153,7 @@ const hasHelloFields = (value: unknown): value is Hello => {
     peers = [],
     leaving = true,
     quiet = true,
+    asks = true,
     tcpPort = 1,
   }: Record<string, unknown> = {
     ...value,
@@ -162,8 +163,7 @@ const hasHelloFields = (value: unknown): value is Hello => {
     [token, echo, checksum].every(isToken) &&
     Array.isArray(peers) &&
     peers.every(isAddress) &&
-    leaving === true &&
-    quiet === true &&
+    [leaving, quiet, asks].every((flag) => flag === true) &&
     Number.isInteger(tcpPort)
   );
 };

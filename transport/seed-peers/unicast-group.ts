@@ -17,13 +17,17 @@ import type { RemoteInfo, Socket } from 'node:dgram';
 import { isLoopbackAddress } from '../host-addresses.ts';
 import { PORT_TRIES_MAX } from '../limits.ts';
 import { type ThrottledLog, throttleLog } from '../log-throttle.ts';
-import type { Address, SharedKeys } from '../transport.ts';
+import {
+  type Address,
+  formatAddress,
+  type RecipientFilter,
+  type SharedKeys,
+} from '../transport.ts';
 import { bindUdpSocket, enlargeBuffers, SendQueue } from '../udp-socket.ts';
 import { PEERS_MAX, PeerExchange, TICK_MS } from './peer-exchange.ts';
 import {
   decodeHello,
   encodeHello,
-  formatAddress,
   type HelloFault,
   isHello,
   readClaimedKeyId,
@@ -90,6 +94,7 @@ export class UnicastGroup {
   readonly #resolver: SeedResolver;
   readonly #log: ThrottledLog;
   readonly #timer: NodeJS.Timeout;
+  readonly #unsubscribe: (() => void) | undefined;
   #discoverySocket: Socket | undefined;
   #isClosed = false;
   #onHello = () => {};
@@ -135,19 +140,28 @@ export class UnicastGroup {
     enlargeBuffers(socket);
     this.#listen(socket);
     this.#timer = setInterval(() => void this.#tick(), TICK_MS);
+    // A peer whose key has been revoked cannot respond, and then receives no more broadcasts.
+    this.#unsubscribe = keys?.holders?.onChange(() => this.#exchange.checkPeers(() => true));
   }
 
   /** Sends a datagram to the active peers, on a best-effort basis. */
-  send(bytes: Uint8Array, isDroppable = false, neededBy?: readonly Address[]): void {
-    for (const to of this.#exchange.selectRecipients(neededBy)) {
+  send(bytes: Uint8Array, isDroppable = false, isRecipient?: RecipientFilter): void {
+    for (const to of this.#exchange.selectRecipients(isRecipient)) {
       if (this.#queue.hasRoom(isDroppable)) this.#queue.send(this.#socket, bytes, to);
     }
+  }
+
+  checkPeer(tcpAddress: Address): void {
+    this.#exchange.checkPeers(
+      ({ address }) => formatAddress(address) === formatAddress(tcpAddress),
+    );
   }
 
   /** Notifies the peers, waits briefly for pending sends, and closes the sockets. */
   async close(): Promise<void> {
     this.#isClosed = true;
     clearInterval(this.#timer);
+    this.#unsubscribe?.();
     this.#discoverySocket?.close();
     this.#exchange.leave();
     await this.#queue.flush();
@@ -171,9 +185,11 @@ export class UnicastGroup {
     else if (socket) this.#discoverySocket = this.#listen(socket);
   }
 
-  /** Returns the seeds that are worth a hello: those on this host, and those without a peer. */
+  /** Returns the seeds that are worth a hello: other processes on this host, and hosts without a peer. */
   #selectSeeds(): Address[] {
     const { host: ownHost } = this.#address;
+    const ownPorts = [this.#address.port, this.#discoverySocket && this.#options.discoveryPort];
+    const isOwn = ({ host, port }: Address) => host === ownHost && ownPorts.includes(port);
     const isConnected = ({ host, port }: Address) =>
       this.#exchange.active.some(
         (peer) =>
@@ -188,7 +204,7 @@ export class UnicastGroup {
     return this.#resolver
       .addresses()
       .map(toInterface)
-      .filter((seed) => !isConnected(seed));
+      .filter((seed) => !isOwn(seed) && !isConnected(seed));
   }
 
   /** A process on loopback and a process on a network never exchange datagrams. */

@@ -15,7 +15,15 @@
  */
 
 import { assertFrame } from '../frames.ts';
-import type { Address, Handlers, Loss, Origin, Port, Transport } from '../transport.ts';
+import type {
+  Address,
+  Handlers,
+  Loss,
+  Origin,
+  Port,
+  RecipientFilter,
+  Transport,
+} from '../transport.ts';
 import { DelayQueue, type Timers } from './delay-queue.ts';
 
 /** The faults injected on the link to one peer. */
@@ -131,8 +139,8 @@ class FaultyPort implements Port {
     return this.#port.isUnicast === true;
   }
 
-  sendAll(bytes: Uint8Array, isDroppable = false, neededBy?: readonly Address[]): void {
-    this.#port.sendAll(bytes, isDroppable, neededBy);
+  sendAll(bytes: Uint8Array, isDroppable = false, isRecipient?: RecipientFilter): void {
+    this.#port.sendAll(bytes, isDroppable, isRecipient);
   }
 
   countUnacknowledged(to: Address): number {

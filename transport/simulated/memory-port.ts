@@ -4,7 +4,7 @@
  */
 import { assertDatagram, assertFrame } from '../frames.ts';
 import { CONNECTIONS_MAX } from '../limits.ts';
-import type { Address, Handlers, Loss, Port } from '../transport.ts';
+import type { Address, Handlers, Loss, Port, RecipientFilter } from '../transport.ts';
 import { MemoryConnection } from './memory-connection.ts';
 import type { Host, MemoryLinks } from './memory-links.ts';
 
@@ -35,15 +35,14 @@ export class MemoryPort implements Port {
     options.host.receiver = { heard: (bytes, origin) => handlers.heard(bytes, origin) };
   }
 
-  sendAll(bytes: Uint8Array, _isDroppable?: boolean, neededBy?: readonly Address[]) {
+  sendAll(bytes: Uint8Array, _isDroppable?: boolean, isRecipient?: RecipientFilter) {
     assertDatagram(bytes);
     const { links, host, hosts } = this.#options;
     if (!this.#isOpen) return;
     if (!this.isUnicast) return links.multicast(bytes, host, hosts);
-    const isNeeded = ({ isQuiet, address }: Host) =>
-      !neededBy || !isQuiet || neededBy.some((one) => one.host === address.host);
     // Each copy passes the sender's access link.
-    for (const to of hosts) if (to !== host && isNeeded(to)) links.multicast(bytes, host, [to]);
+    for (const to of hosts)
+      if (to !== host && (isRecipient?.(to) ?? true)) links.multicast(bytes, host, [to]);
   }
 
   sendOne(to: Address, bytes: Uint8Array, isDroppable = false) {

@@ -9,7 +9,16 @@ import { CONNECTIONS_MAX, FLUSH_TIMEOUT_MS } from '../limits.ts';
 import { throttleLog } from '../log-throttle.ts';
 import { parseSeeds } from '../seed-peers/seed-peers.ts';
 import { UnicastGroup } from '../seed-peers/unicast-group.ts';
-import type { Address, Handlers, Loss, Origin, Port, SharedKeys, Transport } from '../transport.ts';
+import type {
+  Address,
+  Handlers,
+  Loss,
+  Origin,
+  Port,
+  RecipientFilter,
+  SharedKeys,
+  Transport,
+} from '../transport.ts';
 import { Connection, canConnectTo } from './connection.ts';
 import { Listener } from './listener.ts';
 import { Multicast } from './multicast.ts';
@@ -71,6 +80,8 @@ interface CloseInfo {
 /** Delivers the messages that are sent to all nodes. */
 interface Group {
   readonly send: Port['sendAll'];
+  /** Checks that the peer at a TCP address still runs. */
+  checkPeer?(address: Address): void;
   close(): Promise<void>;
 }
 
@@ -147,9 +158,9 @@ class UdpTcpPort implements Port {
     checkPeers();
   }
 
-  sendAll(bytes: Uint8Array, isDroppable = false, neededBy?: readonly Address[]) {
+  sendAll(bytes: Uint8Array, isDroppable = false, isRecipient?: RecipientFilter) {
     assertDatagram(bytes);
-    if (this.#handlers.isOpen) this.#group.send(bytes, isDroppable, neededBy);
+    if (this.#handlers.isOpen) this.#group.send(bytes, isDroppable, isRecipient);
   }
 
   sendOne(to: Address, bytes: Uint8Array, isDroppable = false) {
@@ -198,6 +209,7 @@ class UdpTcpPort implements Port {
 
   #handleClose(key: string, to: Address, { reason, wasAcknowledged }: CloseInfo): void {
     this.#connections.delete(key);
+    this.#group.checkPeer?.(to);
     const backoffMs = this.#backoff.reportDelayMs(key, wasAcknowledged, performance.now());
     if (backoffMs === 0) {
       this.#reportLoss(to, reason);

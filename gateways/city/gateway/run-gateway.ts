@@ -95,7 +95,8 @@ export const runGateway = async (
   };
   const { corridor, clockBound } = options;
   const onlyWatches = corridor === undefined;
-  const joining = { ...options, onlyWatches, onEvent };
+  // The gateway supplies its state to `history --nats`.
+  const joining = { ...options, onlyWatches, onEvent, needsHistory: true };
   await retryUntilJoined(report, () =>
     withObserver(district, joining, async (observer) => {
       const { node } = observer;

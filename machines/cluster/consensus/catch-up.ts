@@ -11,6 +11,7 @@ import {
   PREPARE_ENTRIES_MAX,
 } from '../../../protocol/cluster/consensus-messages.ts';
 import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
+import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { ALL, type Send } from '../../../protocol/cluster/requests.ts';
 import { describeBacklog } from '../../district/proposals/leader-rules.ts';
 import { entriesAfter, lastIndexOf, termAt } from './log.ts';
@@ -22,6 +23,11 @@ import {
   type Step,
   votersOf,
 } from './replica-state.ts';
+
+interface CatchUpRequest {
+  readonly index: number;
+  readonly omitsHistory?: boolean;
+}
 
 /** Maximum number of snapshots that the leader keeps besides the latest. */
 const EARLIER_SNAPSHOTS_MAX = 4;
@@ -56,12 +62,13 @@ const buildResend = (replica: Replica, peer: string, index: number): Send | unde
 };
 
 /** Responds to a peer's request for the entries after `index`, with those or with a snapshot. */
-export const resendAfter = (replica: Replica, peer: string, index: number): Step => {
+export const resendAfter = (replica: Replica, peer: string, request: CatchUpRequest): Step => {
+  const { index } = request;
   if (index > lastIndexOf(replica.log)) return { next: replica, emits: [] };
   const resend = buildResend(replica, peer, index);
   return resend
     ? { next: replica, emits: [resend] }
-    : sendChunk(replica, peer, { index: 0, offset: 0 });
+    : sendChunk(replica, peer, { ...request, index: 0, offset: 0 });
 };
 
 /**
@@ -99,7 +106,7 @@ export const handleFollowerHeartbeat = (
   const { sent, commit } = replica;
   if (hasIndexChanged) {
     const last = lastIndexOf(replica.log);
-    return committed > last ? resendAfter(next, from, last) : { next, emits: [] };
+    return committed > last ? resendAfter(next, from, { index: last }) : { next, emits: [] };
   }
   const isVoter = votersOf(next).voters.some(
     (voter) => voter.node === from && voter.store === store,
@@ -109,18 +116,32 @@ export const handleFollowerHeartbeat = (
     return index > 0 || isVoter ? resendUnasked(next, from, index) : { next, emits: [] };
   // Learners never acknowledge, because they do not count towards the quorum.
   const isAckMissing = isVoter && follower.match < sent && commit < sent;
-  return isAckMissing ? resendAfter(next, from, commit) : { next, emits: [] };
+  return isAckMissing ? resendAfter(next, from, { index: commit }) : { next, emits: [] };
 };
 
+/** A full history is most of the state, and few operator commands read it. */
+export const serialiseState = (state: State, { omitsHistory = false }): string =>
+  JSON.stringify(omitsHistory ? { ...state, history: undefined } : state);
+
 /** Returns the replica with a snapshot for a request, which is the requested one if that is kept. */
-const selectSnapshot = (replica: Replica, index: number): [Replica, SerialisedSnapshot] => {
+const selectSnapshot = (
+  replica: Replica,
+  { index, omitsHistory = false }: CatchUpRequest,
+): [Replica, SerialisedSnapshot] => {
   const { serving, servedBefore = [], commit, log, state } = replica;
   const kept = serving ? [serving, ...servedBefore] : [];
-  const found = kept.find((one) => one.index === (index === 0 ? commit : index));
+  const suitable = kept.filter((one) => (one.omitsHistory ?? false) === omitsHistory);
+  const found = suitable.find((one) => one.index === (index === 0 ? commit : index));
   if (found) return [replica, found];
-  if (serving && index !== 0 && serving.index >= log.offset) return [replica, serving];
+  const [latest] = suitable;
+  if (latest && index !== 0 && latest.index >= log.offset) return [replica, latest];
   const term = termAt(log, commit) ?? log.offsetTerm;
-  const snapshot = { index: commit, term, text: JSON.stringify(state) };
+  const snapshot = {
+    index: commit,
+    term,
+    text: serialiseState(state, { omitsHistory }),
+    ...(omitsHistory && { omitsHistory }),
+  };
   const earlier = kept.slice(0, EARLIER_SNAPSHOTS_MAX);
   return [{ ...replica, serving: snapshot, servedBefore: earlier }, snapshot];
 };
@@ -132,9 +153,10 @@ const selectSnapshot = (replica: Replica, index: number): [Replica, SerialisedSn
 export const sendChunk = (
   replica: Replica,
   peer: string,
-  { index, offset, chars = 0 }: { index: number; offset: number; chars?: number },
+  request: CatchUpRequest & { readonly offset: number; readonly chars?: number },
 ): Step => {
-  const [next, snapshot] = selectSnapshot(replica, index);
+  const { index, offset, chars = 0 } = request;
+  const [next, snapshot] = selectSnapshot(replica, request);
   const start = index === snapshot.index ? offset : 0;
   const length = Math.min(Math.max(chars, CATCH_UP_CHARS), CHUNK_CHARS_MAX);
   return {

@@ -133,7 +133,7 @@ export const acknowledge = (replica: Replica): Step =>
     : { next: replica, emits: buildAcks(replica) };
 
 const requestMissing = (replica: Replica, index: number, now: number): Step => {
-  const { nackedAt, leader, timing } = replica;
+  const { nackedAt, leader, timing, omitsHistory } = replica;
   const isRateLimited = nackedAt !== null && now - nackedAt < timing.repairMs;
   if (isRateLimited || leader === null) return unchanged(replica);
   return {
@@ -142,7 +142,12 @@ const requestMissing = (replica: Replica, index: number, now: number): Step => {
       {
         type: 'wire.send',
         to: leader,
-        message: { type: 'replica.nack', term: replica.term, index },
+        message: {
+          type: 'replica.nack',
+          term: replica.term,
+          index,
+          ...(omitsHistory && { omitsHistory }),
+        },
       },
     ],
   };
@@ -190,6 +195,7 @@ export const fetchSnapshot = (replica: Replica, chars?: number): Step => {
           index,
           offset: text.length,
           ...(chars !== undefined && { chars }),
+          ...(replica.omitsHistory && { omitsHistory: true }),
         },
       },
     ],

@@ -66,6 +66,7 @@ export interface ReplicaInput {
   readonly planIds?: readonly string[];
   /** True if the node follows the cluster without becoming a member. */
   readonly isObserver?: boolean;
+  readonly omitsHistory?: boolean;
 }
 
 export type Events =
@@ -91,6 +92,7 @@ export const createInitialContext = (input: ReplicaInput): Replica => {
     ...(incarnation !== undefined && { incarnation }),
     ...(planIds && { planIds }),
     ...(isObserver && { isObserver }),
+    ...(isObserver && input.omitsHistory && { omitsHistory: true }),
     term: entries.at(-1)?.term ?? base.term,
     leader: null,
     base,
@@ -319,7 +321,7 @@ export const replicaSetup = setup({
     }),
     handleNack: replicaAction((replica, event) => {
       assertEvent(event, 'replica.nack');
-      return handleLossReport(replica, event) ?? resendAfter(replica, event.from, event.index);
+      return handleLossReport(replica, event) ?? resendAfter(replica, event.from, event);
     }),
     sendChunk: replicaAction((replica, event) => {
       assertEvent(event, 'replica.fetch');

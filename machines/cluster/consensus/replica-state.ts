@@ -46,6 +46,7 @@ export interface SerialisedSnapshot {
   readonly index: number;
   readonly term: number;
   readonly text: string;
+  readonly omitsHistory?: true;
 }
 
 export interface Follower {
@@ -120,6 +121,8 @@ export interface Replica extends TimedLog {
   /** The last term whose leader's heartbeat arrived before any entry of that term, and when. */
   readonly awaited?: { readonly term: number; readonly at: number };
   readonly isObserver?: boolean;
+  /** True if this observer fetches its snapshots without the history. */
+  readonly omitsHistory?: boolean;
 }
 
 /** The result of a replica transition: the next state and the events to emit. */

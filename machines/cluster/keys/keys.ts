@@ -6,6 +6,12 @@
  * A process multicasts the digest of its records. Whoever has another digest fetches from it, after
  * which both have the union. As in Trickle (RFC 6206), an equal digest postpones a process's own
  * report, so a district at rest sends one report per interval, whatever its size.
+ *
+ * With seed peers, even that report costs a copy for each peer. Records are never removed, so a
+ * process that has reported the same digest needs no repetition. A report is therefore repeated only
+ * to the others, which respond, and a district at rest sends none. A longer interval would instead
+ * delay a revocation after an outage. A process that is not quiet hears no equal report, and so
+ * reports in every interval.
  */
 import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
@@ -19,14 +25,24 @@ const REPORT_SPREAD_MS = 500;
 const FETCH_PERIOD_MS = 500;
 /** Limits the fetches of one period. Each goes to another key, so that no liar can use them all. */
 const FETCHES_MAX = 3;
+/** Maximum number of processes whose last report is remembered. */
+const REPORTS_MAX = 512;
 
 export interface KeysInput {
   readonly id: string;
   readonly district: string;
 }
 
+interface Address {
+  readonly host: string;
+  readonly port: number;
+}
+
 export interface Context extends KeysInput {
-  readonly address: { readonly host: string; readonly port: number } | null;
+  readonly address: Address | null;
+  readonly isUnicast: boolean;
+  /** With seed peers: the digest that the process at each address has last reported. */
+  readonly reported: readonly (Address & { readonly digest: string })[];
   /** Null in a district without keys. */
   readonly status: KeyStatus | null;
   /** The digest of the records that the lamp driver has stored, if it has reported one. */
@@ -36,10 +52,29 @@ export interface Context extends KeysInput {
 }
 
 export type Events =
-  | InboundMessageOf<'keys.report' | 'keys.ask'>
+  | InboundMessageOf<'keys.report' | 'keys.ask' | 'membership.announce'>
   | FactOf<'wire.opened' | 'wire.keysChanged' | 'lamps.keysStored'>;
 
 const sourceOf = ({ key, from }: InboundMessageOf<'keys.report'>): string => key ?? from;
+
+const withoutAddress = ({ reported }: Context, { host, port }: Address) =>
+  reported.filter((one) => one.host !== host || one.port !== port);
+
+const buildReport = ({ district, address, status, driver }: Context) => {
+  if (!address || !status) return undefined;
+  const { stored, root, key, name, claim } = status;
+  return {
+    type: 'keys.report' as const,
+    district,
+    ...address,
+    ...(root && { root }),
+    ...(key && { key }),
+    ...(name !== undefined && { name }),
+    ...(claim && { claim }),
+    ...(driver !== null && { driver }),
+    digest: stored,
+  };
+};
 
 /**
  * Keeps the key records of all processes equal. Sends `keys.report`, and `keys.fetch` to a process
@@ -54,6 +89,11 @@ export const keysMachine = setup({
   },
   guards: {
     hasRoot: ({ context }) => context.status?.root !== undefined,
+    isUnicast: ({ context }) => context.isUnicast,
+    isFromNewProcess: ({ event }) => {
+      assertEvent(event, 'membership.announce');
+      return event.asks;
+    },
     isEqualReport: ({ context, event }) => {
       assertEvent(event, 'keys.report');
       return event.digest === context.status?.digest;
@@ -68,7 +108,10 @@ export const keysMachine = setup({
   actions: {
     recordAddress: assign(({ event }) => {
       assertEvent(event, 'wire.opened');
-      return { address: { host: event.host, port: event.port } };
+      return {
+        address: { host: event.host, port: event.port },
+        isUnicast: event.isUnicast === true,
+      };
     }),
     recordStatus: assign(({ event }) => {
       assertEvent(event, 'wire.keysChanged');
@@ -78,18 +121,36 @@ export const keysMachine = setup({
       assertEvent(event, 'lamps.keysStored');
       return { driver: event.digest };
     }),
-    report: enqueueActions(({ context: { district, address, status, driver }, enqueue }) => {
-      if (!address || !status) return;
-      const { stored, root, key, name, claim } = status;
-      const names = {
-        ...(root && { root }),
-        ...(key && { key }),
-        ...(name !== undefined && { name }),
-        ...(claim && { claim }),
+    report: enqueueActions(({ context, enqueue }) => {
+      const message = buildReport(context);
+      if (message) enqueue.emit({ type: 'wire.send', to: ALL, message });
+    }),
+    repeatReport: enqueueActions(({ context, enqueue }) => {
+      const report = buildReport(context);
+      if (!report) return;
+      const { isUnicast, reported, status } = context;
+      const knownTo = reported
+        .filter(({ digest }) => digest === status?.digest)
+        .map(({ host, port }) => ({ host, port }));
+      const request = isUnicast && {
+        message: { ...report, asks: true },
+        knownTo,
+        isForQuiet: true,
       };
-      const fields = { district, ...address, ...names, ...(driver !== null && { driver }) };
-      const message = { type: 'keys.report' as const, ...fields, digest: stored };
-      enqueue.emit({ type: 'wire.send', to: ALL, message });
+      enqueue.emit({ type: 'wire.send', to: ALL, message: report, ...request });
+    }),
+    handleReport: enqueueActions(({ context, event, enqueue }) => {
+      assertEvent(event, 'keys.report');
+      const { host, port, digest, asks } = event;
+      const others = withoutAddress(context, event).slice(1 - REPORTS_MAX);
+      enqueue.assign({ reported: [...others, { host, port, digest }] });
+      const message = asks && buildReport(context);
+      if (message)
+        enqueue.emit({ type: 'wire.send', to: ALL, message, neededBy: [{ host, port }] });
+    }),
+    forgetReport: assign(({ context, event }) => {
+      assertEvent(event, 'membership.announce');
+      return { reported: withoutAddress(context, event) };
     }),
     recordSource: assign(({ context, event }) => {
       assertEvent(event, 'keys.report');
@@ -104,7 +165,15 @@ export const keysMachine = setup({
 }).createMachine({
   id: 'keys',
   description: 'Spreads grants and revocations, without a leader.',
-  context: ({ input }) => ({ ...input, address: null, status: null, driver: null, sources: [] }),
+  context: ({ input }) => ({
+    ...input,
+    address: null,
+    isUnicast: false,
+    reported: [],
+    status: null,
+    driver: null,
+    sources: [],
+  }),
   type: 'parallel',
   states: {
     reporting: {
@@ -134,7 +203,7 @@ export const keysMachine = setup({
               description: 'No equal report has arrived.',
               target: 'periodic',
               reenter: true,
-              actions: 'report',
+              actions: 'repeatReport',
             },
           },
           on: {
@@ -153,6 +222,21 @@ export const keysMachine = setup({
               reenter: true,
             },
           },
+        },
+      },
+    },
+    tracking: {
+      description: 'With seed peers, remembers which processes need no repeated report.',
+      on: {
+        'keys.report': {
+          description: 'Records the sender’s digest, and responds if it asks.',
+          guard: 'isUnicast',
+          actions: 'handleReport',
+        },
+        'membership.announce': {
+          description: 'The process at this address may be another one now.',
+          guard: 'isFromNewProcess',
+          actions: 'forgetReport',
         },
       },
     },

@@ -30,6 +30,7 @@ import {
   type Announce,
   buildAnnouncement,
   buildLeaveMessage,
+  buildPeriodicAnnouncement,
   type Context,
   isOwnDistrict,
   isSelf,
@@ -189,7 +190,7 @@ export const membershipSetup = setup({
     /** Sends the periodic announcement. A node without a cluster also requests responses. */
     announce: enqueueActions(({ context, enqueue }) => {
       enqueue.assign({ announcementsReceived: 0 });
-      enqueue.emit(buildAnnouncement(context, 'member', context.group === ''));
+      enqueue.emit(buildPeriodicAnnouncement(context));
     }),
     requestAnnouncements: enqueueActions(({ context, enqueue }) => {
       enqueue.assign({ announcementsReceived: 0 });

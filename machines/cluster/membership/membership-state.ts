@@ -123,6 +123,18 @@ export const buildAnnouncement = (
   },
 });
 
+/**
+ * Builds the periodic announcement. Members that share a leader repair their views by its heartbeats,
+ * so the quiet ones rarely need it (`actors/wire/announcer.ts`). Merges, the check for duplicate ids
+ * and several alarms depend on it, but only between processes that are not in each other's view.
+ */
+export const buildPeriodicAnnouncement = (context: Context) => {
+  const { group, leader, isObserver, view } = context;
+  const announcement = buildAnnouncement(context, 'member', group === '');
+  if (leader === null || isObserver) return announcement;
+  return { ...announcement, knownTo: view.map(([peer]) => peer) };
+};
+
 export const buildContractMessage = ({ district, contract }: Context) => ({
   type: 'wire.send' as const,
   to: ALL,

@@ -11,6 +11,7 @@ export const keys: EventDomain = {
       { digest: ours, stored: ours, root },
       { digest: theirs, stored: theirs },
     ],
+    'wire.opened isUnicast': [undefined, true],
     'lamps.keysStored digest': [ours],
     'keys.report digest': [ours, theirs],
     'keys.report root': [root],

@@ -79,6 +79,8 @@ export const replica: EventDomain = {
     'replica.nack lost': [undefined, 1],
     'replica.fetch index': (context) => [0, lastIndexOf(context)],
     'replica.fetch offset': [0, 5],
+    'replica.nack omitsHistory': [undefined],
+    'replica.fetch omitsHistory': [undefined],
     'replica.fetch chars': [undefined],
     'replica.prepare hasMore': [undefined, true],
     'replica.propose commit': [undefined],
