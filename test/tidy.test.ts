@@ -319,7 +319,7 @@ describe('every file', () => {
     expect(pathsOf(all.filter(({ bare }) => /(:|<|\bas|\|)\s*any\b/.test(bare)))).toEqual([]);
     const suppressed = /@ts-(ignore|expect-error|nocheck)|biome-ignore|eslint-disable/;
     // The build writes such a comment into generated declarations.
-    const exempt = ['test/tidy.test.ts', 'tools/build/library-imports.ts'];
+    const exempt = ['test/tidy.test.ts', 'tools/build/xstate-imports.ts'];
     const rest = all.filter(({ path }) => !exempt.includes(path));
     expect(pathsOf(rest.filter(({ text }) => suppressed.test(text)))).toEqual([]);
   });
