@@ -28,10 +28,18 @@ const describe = (value: unknown): string => {
     : `an instance of ${value.constructor?.name}`;
 };
 
+/** Matches a character that JSON does not write as one byte. */
+const LONG_CHARACTER = /[^ !#-[\]-~]/;
+
+/** Most text needs no escaping, and is measured several times faster without a copy. */
+const measureScalar = (value: unknown): number =>
+  typeof value === 'string' && !LONG_CHARACTER.test(value)
+    ? value.length + 2
+    : Buffer.byteLength(JSON.stringify(value));
+
 const measure = (value: unknown, path: Path, freezes: boolean): Size => {
   const isScalar = typeof value === 'string' || typeof value === 'boolean' || value === null;
-  if (isScalar || Number.isFinite(value))
-    return { bytes: Buffer.byteLength(JSON.stringify(value)), depth: 0 };
+  if (isScalar || Number.isFinite(value)) return { bytes: measureScalar(value), depth: 0 };
   if (typeof value !== 'object' || !isPlain(value))
     throw new Error(`${formatPath(path)} is ${describe(value)}, which JSON cannot store`);
   const known = frozenSizes.get(value);
@@ -45,12 +53,14 @@ const measure = (value: unknown, path: Path, freezes: boolean): Size => {
     path.push(key);
     const size = measure(item, path, freezes);
     path.pop();
-    const keyBytes = typeof key === 'string' ? Buffer.byteLength(JSON.stringify(key)) + 1 : 0;
+    const keyBytes = typeof key === 'string' ? measureScalar(key) + 1 : 0;
     bytes += keyBytes + size.bytes + 1;
     depth = Math.max(depth, size.depth);
   }
   const size = { bytes: Math.max(bytes, 2), depth: depth + 1 };
-  if (freezes) frozenSizes.set(Object.freeze(value), size);
+  if (freezes) Object.freeze(value);
+  // The outer two levels are new after almost every event, and a weak entry is expensive.
+  if (freezes && path.length > 1) frozenSizes.set(value, size);
   return size;
 };
 

@@ -86,10 +86,10 @@ export class LastConfirmed {
   async record(write: number): Promise<void> {
     const slot = this.#slot;
     const text = encodeRecord({ write, value: null }).padEnd(SLOT_BYTES);
-    await this.#file.write(text, slot * SLOT_BYTES);
+    // A removal during the write is like one just after it, so the check need not wait for the disk.
+    await Promise.all([this.#file.write(text, slot * SLOT_BYTES), this.#assertInPlace()]);
     if (O_DSYNC === 0) await syncFile(this.#file);
     this.#slot = 1 - slot;
-    await this.#assertInPlace();
   }
 
   /** Writes to a deleted or unmounted store succeed, but the next start would not find them. */

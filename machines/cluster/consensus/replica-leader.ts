@@ -252,6 +252,7 @@ export const isDrained = (replica: Replica): boolean =>
  */
 const batchAfter = (log: Log, index: number, charsMax: number): Entry[] => {
   const entries = [...entriesAfter(log, index, PREPARE_ENTRIES_MAX)];
+  if (entries.length <= 1) return entries;
   let chars = 0;
   const overflowIndex = entries.findIndex((entry, k) => {
     chars += JSON.stringify(entry).length;

@@ -130,7 +130,8 @@ const replicaAction = (transition: (replica: Replica, event: Events) => Step) =>
       const { next, emits } = reportChanges(context, transition(context, event));
       if (next !== context) {
         assertReplicaStep(context, next);
-        enqueue.assign(next);
+        // Given an object, XState would copy it once more, key by key.
+        enqueue.assign(() => next);
       }
       for (const emitted of emits) enqueue.emit(emitted);
     },
