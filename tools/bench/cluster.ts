@@ -79,7 +79,8 @@ export class Cluster implements MeasuredCluster, IdleCluster {
       ...inspect,
       ...keys,
     };
-    const child = fork(this.#program, [JSON.stringify(options)]);
+    // Linux shares the processor between sessions, and each `MeasuredProcess` has its own too.
+    const child = fork(this.#program, [JSON.stringify(options)], { detached: true });
     this.#children.set(id, child);
     child.on('message', (report: BenchReport) => {
       if (report.kind === 'elected' && report.term >= this.term) {

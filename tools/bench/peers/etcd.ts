@@ -4,10 +4,12 @@ import { setTimeout as wait } from 'node:timers/promises';
 import {
   COMMIT_TIMEOUT_MS,
   type Failure,
+  type ForwardingCluster,
   type IdleCluster,
   type IdleUsage,
   type LoadResult,
   type MeasuredCluster,
+  type Role,
   type StartupCost,
 } from '../processes/measured-cluster.ts';
 import { MeasuredProcess } from '../processes/measured-process.ts';
@@ -91,7 +93,7 @@ const waitForCommit = async ({ url }: Member): Promise<void> => {
   }
 };
 
-export class EtcdCluster implements MeasuredCluster, IdleCluster {
+export class EtcdCluster implements MeasuredCluster, ForwardingCluster, IdleCluster {
   readonly #folder: string;
   readonly #members: readonly Member[];
 
@@ -112,9 +114,10 @@ export class EtcdCluster implements MeasuredCluster, IdleCluster {
     return new EtcdCluster(folder, members);
   }
 
-  async load(count: number, inFlight: number): Promise<LoadResult> {
+  async load(count: number, inFlight: number, at: Role = 'leader'): Promise<LoadResult> {
     const program = await buildGoProgram('etcd-client');
-    const { url } = await this.#findLeader();
+    const leader = await this.#findLeader();
+    const { url } = this.#members.find((one) => (one === leader) === (at === 'leader')) ?? leader;
     return new Promise((resolve) => {
       const client = new MeasuredProcess(program, [new URL(url).host], (line) => {
         if (line.startsWith('{')) client.kill().then(() => resolve(JSON.parse(line) as LoadResult));

@@ -21,12 +21,23 @@ export interface IdleUsage {
  */
 export type Failure = 'crash' | 'silent';
 
-/** A cluster whose consensus performance is measured. */
-export interface MeasuredCluster {
+/** A cluster whose commits are measured. */
+export interface LoadedCluster {
   /** Keeps `inFlight` commands outstanding at the leader until `count` commands are committed. */
   load(count: number, inFlight: number): Promise<LoadResult>;
   /** Returns the total CPU time of all nodes since they started. */
   cpuMicros(): Promise<number>;
+}
+
+export type Role = 'leader' | 'follower';
+
+/** A cluster whose followers accept commands too. */
+export interface ForwardingCluster extends LoadedCluster {
+  load(count: number, inFlight: number, at?: Role): Promise<LoadResult>;
+}
+
+/** A cluster whose commits and failovers are measured. */
+export interface MeasuredCluster extends LoadedCluster {
   /**
    * Makes the leader fail, and returns the time until the next commit, in milliseconds. Its process
    * is then restarted.

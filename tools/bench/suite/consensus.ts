@@ -1,14 +1,13 @@
-/** The `commits` and `failover` benchmarks, which measure clusters of three voters. */
+/** Starts and loads clusters of three voters, and has the `failover` benchmark. */
 import { Cluster } from '../cluster.ts';
-import { mapSamples, type Samples } from '../figure-table.ts';
+import type { Samples } from '../figure-table.ts';
 import { EtcdCluster } from '../peers/etcd.ts';
 import { HashicorpRaftCluster } from '../peers/hashicorp-raft.ts';
-import type { Failure, MeasuredCluster } from '../processes/measured-cluster.ts';
+import type { Failure, LoadedCluster, MeasuredCluster } from '../processes/measured-cluster.ts';
 import { type BenchRun, log, sampleAlternately, selectPeers } from './run.ts';
 
-const VOTERS = 3;
+export const VOTERS = 3;
 const WARM_UP_COMMANDS = 500;
-const LATENCY_COMMANDS = 1000;
 const THROUGHPUT_COMMANDS = 4000;
 const IN_FLIGHT = 64;
 
@@ -42,24 +41,37 @@ export const withVoters = async <Result>(
   return result;
 };
 
-export interface Throughput {
+export interface LoadedSystem {
+  readonly name: string;
+  readonly cluster: LoadedCluster;
+}
+
+export interface LoadSample {
   readonly commitsPerS: number;
+  readonly latenciesMs: readonly number[];
   /** CPU time per commit, summed over all nodes. */
   readonly cpuMicros: number;
 }
 
+export const measureLoad = (
+  run: BenchRun,
+  systems: readonly LoadedSystem[],
+  { count, inFlight }: { readonly count: number; readonly inFlight: number },
+): Promise<Samples<LoadSample>> =>
+  sampleAlternately(systems, run.options.loads, async ({ cluster }) => {
+    const cpuBefore = await cluster.cpuMicros();
+    const { seconds, latenciesMs } = await cluster.load(count, inFlight);
+    const cpuMicros = ((await cluster.cpuMicros()) - cpuBefore) / count;
+    return { commitsPerS: count / seconds, latenciesMs, cpuMicros };
+  });
+
 export const measureThroughput = async (
   run: BenchRun,
-  clusters: readonly NamedCluster[],
-): Promise<Samples<Throughput>> => {
+  systems: readonly LoadedSystem[],
+): Promise<Samples<LoadSample>> => {
   log('commit throughput …');
-  for (const { cluster } of clusters) await cluster.load(WARM_UP_COMMANDS, 8);
-  return sampleAlternately(clusters, run.options.loads, async ({ cluster }) => {
-    const cpuBefore = await cluster.cpuMicros();
-    const { seconds } = await cluster.load(THROUGHPUT_COMMANDS, IN_FLIGHT);
-    const cpuMicros = ((await cluster.cpuMicros()) - cpuBefore) / THROUGHPUT_COMMANDS;
-    return { commitsPerS: THROUGHPUT_COMMANDS / seconds, cpuMicros };
-  });
+  for (const { cluster } of systems) await cluster.load(WARM_UP_COMMANDS, 8);
+  return measureLoad(run, systems, { count: THROUGHPUT_COMMANDS, inFlight: IN_FLIGHT });
 };
 
 /** Measures the time from the leader's failure to the next commit, in milliseconds. */
@@ -68,28 +80,6 @@ export const measureFailover = (run: BenchRun, failure: Failure): Promise<Sample
   return withVoters(run, 'disk', (clusters) =>
     sampleAlternately(clusters, run.options.kills, ({ cluster }) => cluster.replaceLeader(failure)),
   );
-};
-
-export const benchCommits = async (run: BenchRun): Promise<void> => {
-  const { table } = run;
-  for (const storage of ['memory', 'disk'] as const) {
-    await withVoters(run, storage, async (clusters) => {
-      const throughput = await measureThroughput(run, clusters);
-      table.addEach(
-        { label: `throughput, ${IN_FLIGHT} in flight, ${storage}`, unit: 'commits/s' },
-        mapSamples(throughput, ({ commitsPerS }) => commitsPerS),
-      );
-      table.addEach(
-        { label: `CPU time per commit, all nodes, ${storage}`, unit: 'µs' },
-        mapSamples(throughput, ({ cpuMicros }) => cpuMicros),
-      );
-      const latencies = new Map<string, readonly number[]>();
-      for (const { name, cluster } of clusters) {
-        latencies.set(name, (await cluster.load(LATENCY_COMMANDS, 1)).latenciesMs);
-      }
-      table.addEach({ label: `commit latency, one client, ${storage}`, unit: 'ms' }, latencies);
-    });
-  }
 };
 
 export const benchFailover = async (run: BenchRun): Promise<void> => {

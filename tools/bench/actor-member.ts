@@ -1,0 +1,79 @@
+/**
+ * One member of a replicated actor, as an application runs it. Like the Go programs in `peers`, it
+ * reads load requests from standard input, and prints JSON lines.
+ */
+import { createInterface } from 'node:readline';
+import { assign, createActor, setup } from 'xstate';
+import { commit, replicate } from '../../library/cluster.ts';
+import type { LoadResult } from './processes/measured-cluster.ts';
+
+export interface ActorMemberOptions {
+  readonly id: string;
+  readonly data: string;
+  readonly expect: number;
+  readonly port: number;
+  /** How many values the state holds. Each event replaces one of them. */
+  readonly valueCount: number;
+}
+
+export type ActorReport =
+  | { readonly kind: 'leader'; readonly leader: string | null }
+  | ({ readonly kind: 'loaded' } & LoadResult);
+
+/** The size of a value in `peers/load.go`. */
+const VALUE_BYTES = 256;
+
+const { port, valueCount, ...member }: ActorMemberOptions = JSON.parse(process.argv[2] ?? '{}');
+const report = (line: ActorReport) => process.stdout.write(`${JSON.stringify(line)}\n`);
+const formatValue = (serial: number) => `${member.id} ${serial}`.padEnd(VALUE_BYTES, '.');
+
+const machine = setup({
+  types: {} as {
+    context: { values: readonly string[] };
+    events: { type: 'put'; key: number; value: string };
+  },
+}).createMachine({
+  context: { values: Array.from({ length: valueCount }, () => formatValue(0)) },
+  on: {
+    put: {
+      actions: assign({
+        values: ({ context, event }) => context.values.with(event.key, event.value),
+      }),
+    },
+  },
+});
+
+const input = { ...member, cluster: 'bench', discovery: { port } };
+const actor = createActor(replicate(machine), { input });
+let reportedLeader: string | null = null;
+actor.subscribe(({ replication: { leader, revision } }) => {
+  if (revision === 0 || leader === reportedLeader) return;
+  reportedLeader = leader;
+  report({ kind: 'leader', leader });
+});
+actor.start();
+
+let serial = 0;
+
+/** Keeps `inFlight` events outstanding until `count` events are committed. */
+const runLoad = async (count: number, inFlight: number): Promise<LoadResult> => {
+  const latenciesMs: number[] = [];
+  const last = serial + count;
+  const runClient = async () => {
+    while (serial < last) {
+      serial += 1;
+      const sentMs = performance.now();
+      await commit(actor, { type: 'put', key: serial % valueCount, value: formatValue(serial) });
+      latenciesMs.push(performance.now() - sentMs);
+    }
+  };
+  const startMs = performance.now();
+  await Promise.all(Array.from({ length: inFlight }, runClient));
+  return { seconds: (performance.now() - startMs) / 1000, latenciesMs };
+};
+
+for await (const line of createInterface({ input: process.stdin })) {
+  const [count = 0, inFlight = 0] = line.split(' ').map(Number);
+  report({ kind: 'loaded', ...(await runLoad(count, inFlight)) });
+}
+process.exit(0);
