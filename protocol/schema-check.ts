@@ -1,7 +1,7 @@
 /** Validates values against schemas with TypeBox. */
 import type { TLocalizedValidationError } from 'typebox/error';
 import type { Static, TSchema } from './schema.ts';
-import { truncateInvalid } from './schema-truncation.ts';
+import { skipValidItems, truncateInvalid } from './schema-truncation.ts';
 import { Check, Compile, Errors, Settings } from './typebox.ts';
 
 export interface SchemaCheck<T = unknown> {
@@ -43,6 +43,14 @@ const createValidator = (schema: TSchema): ((value: unknown) => boolean) => {
   return (value) => validator.Check(value);
 };
 
+const validators = new WeakMap<TSchema, (value: unknown) => boolean>();
+
+const validatorOf = (schema: TSchema): ((value: unknown) => boolean) => {
+  const validate = validators.get(schema) ?? createValidator(schema);
+  validators.set(schema, validate);
+  return validate;
+};
+
 /**
  * TypeBox reads the error limit from its global settings, so the previous setting must be restored
  * after validation.
@@ -51,7 +59,8 @@ const findErrors = (schema: TSchema, value: unknown, max: number) => {
   const { maxErrors } = Settings.Get();
   Settings.Set({ maxErrors: max });
   try {
-    const [, errors] = Errors(schema, truncateInvalid(value, schema, max));
+    const narrowed = skipValidItems(value, schema, { errorsMax: max, validatorOf });
+    const [, errors] = Errors(narrowed, truncateInvalid(value, narrowed, max));
     return errors;
   } finally {
     Settings.Set({ maxErrors });

@@ -3,6 +3,7 @@
  * element even after it has reached its error limit, so an invalid file with millions of elements
  * would take many seconds and gigabytes to reject.
  */
+import { isRecord } from './json.ts';
 import { Check } from './typebox.ts';
 
 /** The JSON Schema keywords that limit the size of a value or describe its children. */
@@ -13,6 +14,35 @@ interface Shape {
   readonly patternProperties?: Readonly<Record<string, Shape>>;
   readonly additionalProperties?: unknown;
 }
+
+/** Below this length, compiling a validator for the items takes longer than it saves. */
+const LONG_ARRAY_LENGTH = 50;
+
+/**
+ * Returns a schema that gives the same errors, but accepts the valid items of the value's long
+ * top-level arrays without visiting them. Listing errors is much slower than validating.
+ */
+export const skipValidItems = (
+  value: unknown,
+  schema: Shape,
+  options: {
+    readonly errorsMax: number;
+    readonly validatorOf: (schema: Shape) => (value: unknown) => boolean;
+  },
+): Shape => {
+  if (!isRecord(value) || !schema.properties) return schema;
+  const narrow = (array: unknown, shape: Shape): Shape => {
+    const { items, maxItems } = shape;
+    if (!Array.isArray(array) || array.length < LONG_ARRAY_LENGTH) return shape;
+    if (!items || Array.isArray(items) || maxItems === undefined) return shape;
+    const isValid = options.validatorOf(items);
+    const retained = array.slice(0, maxItems + options.errorsMax);
+    return { ...shape, items: retained.map((item) => (isValid(item) ? {} : items)) };
+  };
+  const entries = Object.entries(schema.properties);
+  const properties = entries.map(([key, shape]) => [key, narrow(value[key], shape)]);
+  return { ...schema, properties: Object.fromEntries(properties) };
+};
 
 /**
  * Returns a truncated copy of the value. Each array or object is cut off once it contains
@@ -29,7 +59,10 @@ export const truncateInvalid = (value: unknown, schema: Shape, errorsMax: number
 
 const truncateArray = (array: unknown[], { items, maxItems }: Shape, errorsMax: number) => {
   if (items === undefined) return array;
-  if (Array.isArray(items)) return array.slice(0, items.length + errorsMax);
+  if (Array.isArray(items)) {
+    const retained = array.slice(0, items.length + errorsMax);
+    return retained.map((item, k) => truncateInvalid(item, items[k] ?? {}, errorsMax));
+  }
   const retained =
     maxItems === undefined
       ? takeUntilErrors(array, errorsMax, (item) => Check(items, item))

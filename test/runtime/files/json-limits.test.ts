@@ -1,10 +1,12 @@
 /** Tests the limits of JSON files, and that comments and positions need no syntax tree. */
+
 import { mkdtempSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { type ParseError, parse } from 'jsonc-parser';
 import { afterAll, expect, test } from 'vitest';
+import { checkDistrict } from '../../../protocol/district/check-district.ts';
 import {
   JSON_ENTRIES_MAX,
   JSON_LEVELS_MAX,
@@ -15,6 +17,7 @@ import { parseFile } from '../../../runtime/files/district-file.ts';
 import { readInputFile } from '../../../runtime/files/file-content.ts';
 import { outlineJson } from '../../../runtime/files/json-outline.ts';
 import { parseBytes } from '../../../runtime/files/json-text.ts';
+import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import { removeFolder } from '../../remove-folder.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'greenwave-limits-'));
@@ -103,4 +106,17 @@ test.each([
   const text = '{ // note\n "a": {"b": [1, {"c": 2}]},\r\n "b": [[0], {"c": 1}, 2,] }';
   const { locate } = parseBytes('f', Buffer.from(text), 'district');
   expect(locate([{ path, message: '' }])).toEqual([{ line, column }]);
+});
+
+test('a mistake in a long list is reported as it is in a short one', () => {
+  const { intersections } = createDistrict(60);
+  const listProblems = (count: number) =>
+    checkDistrict({
+      name: 'town',
+      intersections: intersections
+        .slice(0, count)
+        .map((one, k) => (k === 7 ? { ...one, groups: [null], colour: 'red' } : one)),
+    });
+  expect(listProblems(10)).toMatchObject({ problems: { length: 2 } });
+  expect(listProblems(60)).toEqual(listProblems(10));
 });
