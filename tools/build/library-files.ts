@@ -7,6 +7,7 @@ import { posix } from 'node:path';
 
 /** The programs that the library and the commands start by path. */
 const PROGRAMS = [
+  'runtime/io/district-program.ts',
   'runtime/io/io-program.ts',
   'xstate-tools/test-generator/command/module-job.ts',
   'xstate-tools/test-generator/command/vitest-program.ts',
