@@ -1,14 +1,16 @@
 /**
  * `npm run bench`: parses the options, runs the selected benchmarks and prints their results. It
- * exits with code 1 if a regression check fails or a preemption response time exceeds its upper
+ * exits with code 1 if a regression check or a job fails, or a preemption response time exceeds its upper
  * bound.
  */
+
 import { Command, InvalidArgumentError } from 'commander';
 import { messageOf } from '../../../protocol/error-message.ts';
 import { PREVIOUS_RELEASE } from '../../releases/previous-release.ts';
 import { FigureTable } from '../figure-table.ts';
 import { formatGuards } from '../guards.ts';
 import { parseCount } from '../integer-option.ts';
+import { JOBS } from '../jobs/job-table.ts';
 import { baselineRevision, currentRevision } from '../revision.ts';
 import { benchActorsView } from './actors-view.ts';
 import { benchBorders, benchCentre } from './city.ts';
@@ -18,6 +20,7 @@ import { benchGuards } from './guards.ts';
 import { benchIdle } from './idle.ts';
 import { benchInspection } from './inspection.ts';
 import { benchInspectorClients } from './inspector-clients.ts';
+import { benchJobs } from './jobs.ts';
 import { benchKeys } from './keys.ts';
 import { benchAdmission, benchSteps } from './microbenchmarks.ts';
 import { benchLamps, benchPreemption } from './response-times.ts';
@@ -42,18 +45,27 @@ const PARTS: Readonly<Record<string, (run: BenchRun) => void | Promise<void>>> =
   lamps: benchLamps,
   centre: benchCentre,
   borders: benchBorders,
+  jobs: benchJobs,
 };
 const PART_NAMES = Object.keys(PARTS);
 
-const parseParts = (text: string): string[] => {
+const JOB_NAMES = Object.keys(JOBS);
+
+const parseNames = (valid: readonly string[]) => (text: string) => {
   const names = text.split(',');
-  if (names.every((name) => PART_NAMES.includes(name))) return names;
-  throw new InvalidArgumentError(`Valid parts are ${PART_NAMES.join(', ')}.`);
+  if (names.every((name) => valid.includes(name))) return names;
+  throw new InvalidArgumentError(`Valid names are ${valid.join(', ')}.`);
 };
+
+const parseCounts = (text: string): number[] => text.split(',').map((one) => parseCount(one));
 
 const command = new Command('bench')
   .description('Measures the performance of Greenwave on this host.')
-  .option('--only <parts>', `comma-separated list of: ${PART_NAMES.join(', ')}`, parseParts)
+  .option(
+    '--only <parts>',
+    `comma-separated list of: ${PART_NAMES.join(', ')}`,
+    parseNames(PART_NAMES),
+  )
   .option(
     '--compare <baseline>',
     'also measure this baseline: a Git revision or the directory of a built checkout (default with --only guards: the previous release)',
@@ -67,6 +79,13 @@ const command = new Command('bench')
     20,
   )
   .option('--seeds <n>', 'number of simulations in the "preemption" benchmark', parseCount, 20)
+  .option(
+    '--jobs <names>',
+    `run only these of the "jobs": ${JOB_NAMES.join(', ')}`,
+    parseNames(JOB_NAMES),
+  )
+  .option('--scales <factors>', 'multiples of the usual size of each job', parseCounts, [1, 10])
+  .option('--runs <n>', 'number of samples of each job', parseCount, 1)
   .option('--no-peers', 'skip etcd, Serf and hashicorp/raft')
   .parse();
 const { only, compare, ...options } = command.opts<
@@ -99,7 +118,7 @@ const run: BenchRun = {
   table: new FigureTable(),
   guardResults: [],
 };
-for (const name of only ?? PART_NAMES) await PARTS[name]?.(run);
+for (const name of only ?? (options.jobs ? ['jobs'] : PART_NAMES)) await PARTS[name]?.(run);
 
 process.stdout.write(`${run.table.text()}\n`);
 if (run.guardResults.length > 0) process.stdout.write(`${formatGuards(run.guardResults)}\n`);

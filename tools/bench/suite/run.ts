@@ -10,6 +10,9 @@ export interface BenchOptions {
   readonly loads: number;
   readonly calls: number;
   readonly seeds: number;
+  readonly jobs?: readonly string[];
+  readonly scales: readonly number[];
+  readonly runs: number;
   readonly peers: boolean;
 }
 
