@@ -1,6 +1,7 @@
 /** The entry point `greenwave/inspect` for Node.js and Bun. Its types also serve a browser. */
 // The program's tests may replace the global timers with fake ones.
 import { setTimeout } from 'node:timers';
+import { BunWebSocket } from '../runtime/http/bun-websocket.ts';
 import { SendingWebSocket } from '../runtime/http/sending-websocket.ts';
 import {
   connectInspector,
@@ -10,6 +11,8 @@ import {
 import { GREETING } from '../xstate-tools/inspector-client/messages.ts';
 
 export type { Inspect, InspectorOptions };
+
+const Socket = process.versions['bun'] ? BunWebSocket : SendingWebSocket;
 
 /**
  * Sends actors to `greenwave inspect --accept-actors`. The inspector may start later, or restart.
@@ -30,7 +33,7 @@ export type { Inspect, InspectorOptions };
  */
 export const createInspector = (options: InspectorOptions = {}): Inspect =>
   connectInspector(options, {
-    connect: (url, listeners) => new SendingWebSocket(url, { ...listeners, greeting: GREETING }),
+    connect: (url, listeners) => new Socket(url, { ...listeners, greeting: GREETING }),
     schedule: (callback, delayMs) => void setTimeout(callback, delayMs).unref(),
     sendsHeartbeats: true,
   });

@@ -2,8 +2,10 @@
  * A node's clock. XState's timers, the timestamps of bus events and `clock.wake` deadlines all use
  * it. The clock is monotonic and counts milliseconds from an arbitrary origin.
  */
+
 import { DAY_MS } from '../../protocol/cluster/time-base.ts';
 import { type Days, HOLIDAY, WEEKDAYS } from '../../protocol/district/calendar.ts';
+import { createOffsetReader } from '../../protocol/district/time-zone.ts';
 
 /** A monotonic clock with timers. Extends XState's `Clock` interface with `now`. */
 export interface Clock {
@@ -43,32 +45,23 @@ export interface LocalTime {
 }
 
 /**
- * Returns a function that converts Unix time in milliseconds to local time in a time zone, by
- * default the host's. Daylight saving time applies: one hour repeats when the clocks go back, and
- * one hour is skipped when they go forward.
+ * Returns a function that adds to a Unix time the UTC offset of a time zone, by default the host's.
+ * Daylight saving time applies: one hour repeats when the clocks go back, and one hour is skipped
+ * when they go forward.
  */
-export const createLocalTimeConverter = (timeZone?: string): ((wallMs: number) => LocalTime) => {
+export const createLocalMsConverter = (timeZone?: string): ((wallMs: number) => number) => {
   // Avoid `Intl.DateTimeFormat` if possible: the first instance in a process uses 10 MB of memory.
-  if (timeZone === 'UTC') return toUtcTime;
-  if (timeZone === undefined) {
-    return (wallMs) => toUtcTime(wallMs - new Date(wallMs).getTimezoneOffset() * 60_000);
-  }
-  const formatter = new Intl.DateTimeFormat('en', {
-    timeZone,
-    year: 'numeric',
-    month: '2-digit',
-    day: '2-digit',
-    hour: 'numeric',
-    minute: 'numeric',
-    hourCycle: 'h23',
-  });
-  return (wallMs) => {
-    const parts = new Map(formatter.formatToParts(wallMs).map(({ type, value }) => [type, value]));
-    return {
-      minute: Number(parts.get('hour')) * 60 + Number(parts.get('minute')),
-      date: `${parts.get('year')}-${parts.get('month')}-${parts.get('day')}`,
-    };
-  };
+  if (timeZone === 'UTC') return (wallMs) => wallMs;
+  if (timeZone === undefined)
+    return (wallMs) => wallMs - new Date(wallMs).getTimezoneOffset() * 60_000;
+  const readOffsetMs = createOffsetReader(timeZone);
+  return (wallMs) => wallMs + readOffsetMs(wallMs);
+};
+
+/** Like `createLocalMsConverter`, but the function returns the date and the minute. */
+export const createLocalTimeConverter = (timeZone?: string): ((wallMs: number) => LocalTime) => {
+  const toLocalMs = createLocalMsConverter(timeZone);
+  return (wallMs) => toUtcTime(toLocalMs(wallMs));
 };
 
 const toUtcTime = (ms: number): LocalTime => {

@@ -9,8 +9,8 @@
 
 import { roundToHundredths } from '../../protocol/arithmetic.ts';
 import { DILEMMA_ZONE } from '../../protocol/district/signal-rules.ts';
+import { escapeXml } from '../../runtime/xml-text.ts';
 import type { ApproachLane, ApproachSegment } from './network/approach.ts';
-import { escapeXml } from './programs/program-file.ts';
 
 /** One induction loop (E1) in SUMO. */
 export interface LoopPart {

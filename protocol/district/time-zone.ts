@@ -1,6 +1,6 @@
 /**
- * Validates time zone names. `Intl` has the rules of every IANA time zone, including daylight
- * saving time, so a district file needs only the name.
+ * Validates time zone names, and reads their UTC offsets. `Intl` has the rules of every IANA time
+ * zone, including daylight saving time, so a district file needs only the name.
  */
 import type { Problem } from '../assert.ts';
 import type { Timetable } from './plan-timetable.ts';
@@ -42,15 +42,27 @@ const AREA_CITY =
 export const resolveTimeZone = (timeZone: string): string =>
   new Intl.DateTimeFormat('en', { timeZone }).resolvedOptions().timeZone;
 
+/** Returns a function that gives the UTC offset of a zone at a Unix time, both in milliseconds. */
+export const createOffsetReader = (timeZone: string): ((wallMs: number) => number) => {
+  const { format } = new Intl.DateTimeFormat('en', { timeZone, timeZoneName: 'longOffset' });
+  return (wallMs) => {
+    const [, sign, hours = 0, minutes = 0] = /GMT(\D)(\d+):(\d+)/.exec(format(wallMs)) ?? [];
+    return (sign === '+' ? 1 : -1) * (Number(hours) * 60 + Number(minutes)) * 60_000;
+  };
+};
+
+/** Formats a UTC offset as `UTC-05:00`. */
+export const formatUtcOffset = (offsetMs: number): string => {
+  const minutes = Math.floor(Math.abs(offsetMs) / 60_000);
+  const parts = [Math.floor(minutes / 60), minutes % 60].map((part) => `${part}`.padStart(2, '0'));
+  return `UTC${offsetMs < 0 ? '-' : '+'}${parts.join(':')}`;
+};
+
 /** Warns of a valid time zone that may not mean what its user thinks, such as `BST` for Bangladesh. */
 export const findTimeZoneWarnings = ({ timeZone }: { readonly timeZone?: string }): Problem[] => {
   if (timeZone === undefined || AREA_CITY.test(timeZone) || /^(Etc\/)?UTC$/i.test(timeZone))
     return [];
-  const formatter = new Intl.DateTimeFormat('en', { timeZone, timeZoneName: 'longOffset' });
-  const [january, july] = SAMPLE_TIMES_MS.map((ms) => {
-    const parts = formatter.formatToParts(ms);
-    return parts.find(({ type }) => type === 'timeZoneName')?.value.replace('GMT', 'UTC');
-  });
+  const [january, july] = SAMPLE_TIMES_MS.map(createOffsetReader(timeZone)).map(formatUtcOffset);
   const offsets =
     january === july ? `${january} all year` : `${january} in January, ${july} in July`;
   const message =

@@ -5,6 +5,7 @@
 
 import { type ParseError, printParseErrorCode } from 'jsonc-parser';
 import { formatProblemPath, type Problem } from '../../protocol/assert.ts';
+import { detectCompression } from '../../protocol/compression.ts';
 import { SPLIT_COMMAND } from '../../protocol/district/check-district.ts';
 import {
   JSON_ENTRIES_MAX,
@@ -128,7 +129,7 @@ const decodeFileText = (file: string, bytes: Uint8Array): string => {
     return decodeText(bytes);
   } catch (error) {
     if (!(error instanceof EncodingError)) throw error;
-    const isGzip = bytes[0] === 0x1f && bytes[1] === 0x8b;
+    const isGzip = detectCompression(bytes) === 'gzip';
     const cause = isGzip ? 'the file is compressed with gzip; decompress it first' : error.message;
     throw new OperatorError(`${file}: ${cause}`);
   }

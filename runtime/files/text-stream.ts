@@ -2,9 +2,11 @@
  * Streams large text files from untrusted sources. Compression is detected by content rather than
  * by file name, and the length limit applies after decompression.
  */
+
 import { createReadStream } from 'node:fs';
 import { pipeline } from 'node:stream';
 import { createUnzip } from 'node:zlib';
+import { detectCompression } from '../../protocol/compression.ts';
 import { EncodingError, InputDecoder } from '../../protocol/input-text.ts';
 
 /**
@@ -63,10 +65,6 @@ async function* decompress(chunks: AsyncIterator<Uint8Array>): AsyncGenerator<Ui
   };
   // The `pipeline` callback can ignore errors, because they are also thrown when the output stream
   // is read.
-  if (isCompressed(head)) yield* pipeline(allChunks, createUnzip(), () => {});
+  if (detectCompression(head)) yield* pipeline(allChunks, createUnzip(), () => {});
   else yield* allChunks();
 }
-
-/** Detects a gzip (RFC 1952) or zlib (RFC 1950) header. XML cannot start with either. */
-const isCompressed = ([first, second = 0]: Uint8Array): boolean =>
-  (first === 0x1f && second === 0x8b) || (first === 0x78 && (0x7800 + second) % 31 === 0);

@@ -5,7 +5,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { type Clock, createLocalTimeConverter } from '../../actors/bus/clock.ts';
-import { resolveTimeZone } from '../../protocol/district/time-zone.ts';
+import { formatUtcOffset, resolveTimeZone } from '../../protocol/district/time-zone.ts';
 import { parseZoneinfo, type ZoneRules } from './zoneinfo.ts';
 
 const MINUTE_MS = 60_000;
@@ -52,9 +52,6 @@ export const readHostRules = async (timeZone?: string): Promise<ZoneRules | unde
   }
 };
 
-const formatOffset = (ms: number): string =>
-  `UTC${ms < 0 ? '-' : '+'}${new Date(Math.abs(ms)).toISOString().slice(11, 16)}`;
-
 /** Checks at once, and then every minute. Returns a function that stops the checks. */
 export const watchTimeZoneRules = (options: TimeZoneWatchOptions): (() => void) => {
   const { timeZone, clock, wall, onChange, readRules = readHostRules } = options;
@@ -72,8 +69,8 @@ export const watchTimeZoneRules = (options: TimeZoneWatchOptions): (() => void) 
       const hostS = rules(atMs / 1000);
       if (hostS === undefined || Math.abs(hostS * 1000 - ownMs) < MINUTE_MS) continue;
       const reason =
-        `the time zone rules of Node.js give ${formatOffset(ownMs)} for ${timeZone ?? 'the host’s zone'} ` +
-        `${days === 0 ? 'now' : `by ${date}`}, and those of the host give ${formatOffset(hostS * 1000)}. ` +
+        `the time zone rules of Node.js give ${formatUtcOffset(ownMs)} for ${timeZone ?? 'the host’s zone'} ` +
+        `${days === 0 ? 'now' : `by ${date}`}, and those of the host give ${formatUtcOffset(hostS * 1000)}. ` +
         `Plans follow Node.js, whose rules have the version ${process.versions['tz']}: update the older of ` +
         'Node.js and tzdata, and restart the node';
       return reason;

@@ -1,133 +1,108 @@
 /**
- * A WebSocket client (RFC 6455) that only sends text, and keeps a process alive only to finish
- * sending. `ws` is not used, because Bun replaces it by a WebSocket that has no `unref`, so that a
- * program would never end. The server must send one short greeting, and then nothing but a close frame.
+ * A WebSocket client for Node.js that only sends text, and keeps a process alive only to finish sending.
+ *
+ * A write that the kernel has not taken keeps a process alive in spite of `unref`, and only closing
+ * the connection cancels it. The client therefore keeps its backlog to itself, and writes only as
+ * much as the kernel's buffers hold. A pong confirms that the server has read what preceded the ping.
  */
-import { createHash, randomBytes } from 'node:crypto';
 import { connect, type Socket } from 'node:net';
 // The program's tests may replace the global timers with fake ones.
 import { clearInterval, setInterval } from 'node:timers';
+import { WebSocket } from 'ws';
 
-/**
- * Unsent data keeps the process alive for 0.8 s. The time is counted in polls, so that a long
- * computation or a breakpoint does not use it up.
- */
-const LINGER_POLLS = 16;
+/** Unsent data keeps the process alive for this long. */
+export const LINGER_MS = 800;
+/** That time is counted in polls, so that a long computation or a breakpoint does not use it up. */
 const POLL_INTERVAL_MS = 50;
-const FINAL_TEXT_FRAME = 0x81;
-const MASKED = 0x80;
-/** Section 1.3. */
-const ACCEPT_GUID = '258EAFA5-E914-47DA-95CA-C5AB0DC85B11';
-const RESPONSE_BYTES_MAX = 8_192;
-const HEAD_END = '\r\n\r\n';
+/** Maximum amount of unconfirmed data. Linux and macOS buffer more on a loopback connection. */
+const WINDOW_BYTES = 256 * 1024;
 
-/** Section 4.1. */
-const isValidHandshake = (head: string, key: string): boolean => {
-  const accept = createHash('sha1')
-    .update(key + ACCEPT_GUID)
-    .digest('base64');
-  return (
-    head.startsWith('HTTP/1.1 101 ') &&
-    /^upgrade:\s*websocket\s*$/im.test(head) &&
-    /^connection:.*\bupgrade\b/im.test(head) &&
-    /^sec-websocket-accept:\s*(\S+)/im.exec(head)?.[1] === accept
-  );
-};
-
-/** Checks what the server has sent so far: its handshake, and then the frame of the greeting. */
-const checkResponse = (
-  received: string,
-  { key, greeting }: { readonly key: string; readonly greeting: string },
-): 'valid' | 'incomplete' | 'invalid' => {
-  const headLength = received.indexOf(HEAD_END);
-  if (headLength < 0) return received.length < RESPONSE_BYTES_MAX ? 'incomplete' : 'invalid';
-  const expected = String.fromCharCode(FINAL_TEXT_FRAME, greeting.length) + greeting;
-  const frame = received.slice(headLength + HEAD_END.length);
-  if (!isValidHandshake(received.slice(0, headLength), key) || !expected.startsWith(frame))
-    return 'invalid';
-  return frame === expected ? 'valid' : 'incomplete';
-};
-
-interface Options {
-  /** The server's first message, of at most 125 ASCII characters. `onOpen` follows it. */
+export interface SendingOptions {
+  /** The server's first message. `onOpen` follows it, and any other closes the connection. */
   readonly greeting: string;
   onOpen(): void;
   onClose(): void;
 }
 
-/** Section 5.2. A client must mask its payload. */
-const encodeFrame = (text: string): Buffer => {
-  const length = Buffer.byteLength(text);
-  const lengthBytes = length < 126 ? 0 : length < 2 ** 16 ? 2 : 8;
-  const start = 2 + lengthBytes + 4;
-  const frame = Buffer.alloc(start + length);
-  frame[0] = FINAL_TEXT_FRAME;
-  frame[1] = MASKED | { 0: length, 2: 126, 8: 127 }[lengthBytes];
-  if (lengthBytes === 2) frame.writeUInt16BE(length, 2);
-  if (lengthBytes === 8) frame.writeBigUInt64BE(BigInt(length), 2);
-  const mask = randomBytes(4);
-  mask.copy(frame, start - 4);
-  frame.write(text, start);
-  for (let k = 0; k < length; k += 1)
-    frame[start + k] = (frame[start + k] ?? 0) ^ (mask[k % 4] ?? 0);
-  return frame;
-};
-
 export class SendingWebSocket {
   readonly #socket: Socket;
+  readonly #webSocket: WebSocket;
+  /** The unsent messages. The start of the first one may have been sent as a fragment. */
+  readonly #backlog: Buffer[] = [];
+  #backlogBytes = 0;
+  #unconfirmedBytes = 0;
+  /** The amount that the next pong confirms, or 0 if none is expected. */
+  #pingedBytes = 0;
   #isOpen = false;
   #pollsLeft = 0;
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(url: URL, { greeting, onOpen, onClose }: Options) {
+  constructor(url: URL, { greeting, onOpen, onClose }: SendingOptions) {
     const host = url.hostname.replace(/^\[|\]$/g, '');
-    const socket = connect({ host, port: Number(url.port || 80), noDelay: true }).unref();
-    this.#socket = socket;
-    const key = randomBytes(16).toString('base64');
-    socket.write(
-      `GET ${url.pathname} HTTP/1.1\r\nHost: ${url.host}\r\n` +
-        'Upgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Version: 13\r\n' +
-        `Sec-WebSocket-Key: ${key}\r\n\r\n`,
-    );
-    let received = '';
-    socket.on('data', (bytes) => {
-      received += bytes.toString('latin1');
-      const response = checkResponse(received, { key, greeting });
-      if (response === 'invalid') socket.destroy();
-      if (response !== 'valid') return;
-      this.#isOpen = true;
-      onOpen();
-    });
-    // `close` follows every error.
-    socket.on('error', () => {});
-    socket.once('close', () => {
-      clearInterval(this.#timer);
-      onClose();
-    });
+    this.#socket = connect({ host, port: Number(url.port || 80) }).unref();
+    const createConnection = () => this.#socket;
+    // A process that crashes sends as much as the kernel takes.
+    const onExit = () => this.#flush(Number.POSITIVE_INFINITY);
+    this.#webSocket = new WebSocket(url, { createConnection, perMessageDeflate: false })
+      .once('message', (data) => {
+        if (String(data) !== greeting) return this.#webSocket.terminate();
+        this.#isOpen = true;
+        process.on('exit', onExit);
+        onOpen();
+      })
+      .on('pong', () => {
+        this.#unconfirmedBytes -= this.#pingedBytes;
+        this.#pingedBytes = 0;
+        this.#flush(WINDOW_BYTES);
+      })
+      // `close` follows every error.
+      .on('error', () => {})
+      .once('close', () => {
+        clearInterval(this.#timer);
+        process.off('exit', onExit);
+        onClose();
+      });
     this.#linger();
   }
 
   get bufferedAmount(): number {
-    return this.#socket.writableLength;
+    return this.#backlogBytes + this.#socket.writableLength;
   }
 
-  /** Writes at once, so that the text arrives even if the process crashes next. */
+  /** Writes at once if the server keeps up, so that the text arrives even if the process hangs next. */
   send(text: string): void {
-    if (!this.#socket.writable) return;
-    this.#socket.write(encodeFrame(text));
+    if (this.#webSocket.readyState !== WebSocket.OPEN) return;
+    const message = Buffer.from(text);
+    this.#backlog.push(message);
+    this.#backlogBytes += message.length;
+    this.#flush(WINDOW_BYTES);
     if (this.bufferedAmount > 0) this.#linger();
   }
 
+  #flush(windowBytes: number): void {
+    while (this.#backlog[0] && this.#unconfirmedBytes < windowBytes) {
+      const message = this.#backlog[0];
+      const fragment = message.subarray(0, windowBytes - this.#unconfirmedBytes);
+      const fin = fragment.length === message.length;
+      if (fin) this.#backlog.shift();
+      else this.#backlog[0] = message.subarray(fragment.length);
+      this.#backlogBytes -= fragment.length;
+      this.#unconfirmedBytes += fragment.length;
+      this.#webSocket.send(fragment, { binary: false, fin });
+      if (this.#pingedBytes > 0 || this.#unconfirmedBytes < WINDOW_BYTES / 4) continue;
+      this.#pingedBytes = this.#unconfirmedBytes;
+      this.#webSocket.ping();
+    }
+  }
+
   #linger(): void {
-    this.#pollsLeft = LINGER_POLLS;
+    this.#pollsLeft = LINGER_MS / POLL_INTERVAL_MS;
     this.#timer ??= setInterval(() => {
       this.#pollsLeft -= 1;
-      const isPending = this.#socket.connecting || this.bufferedAmount > 0;
-      if (this.#pollsLeft > 0 && (isPending || !this.#isOpen)) return;
+      if (this.#pollsLeft > 0 && (this.bufferedAmount > 0 || !this.#isOpen)) return;
       clearInterval(this.#timer);
       this.#timer = undefined;
-      // A pending write or connection keeps a process alive in spite of `unref`.
-      if (isPending) this.#socket.destroy();
+      if (this.#socket.connecting || this.#socket.writableLength > 0) this.#webSocket.terminate();
     }, POLL_INTERVAL_MS);
   }
 }

@@ -2,18 +2,9 @@
  * Generates SVG elements, axes and complete documents in the web UI's colours, for light and dark
  * backgrounds. Each document is self-contained and needs no scripts, fonts or other files.
  */
+import { escapeXml } from '../../runtime/xml-text.ts';
 
 type Attributes = Readonly<Record<string, string | number | undefined>>;
-
-const XML_ENTITIES: Readonly<Record<string, string>> = {
-  '&': '&amp;',
-  '<': '&lt;',
-  '>': '&gt;',
-  '"': '&quot;',
-};
-
-export const escapeXml = (text: string): string =>
-  text.replace(/[&<>"]/g, (character) => XML_ENTITIES[character] ?? '');
 
 /** Formats an attribute value. Numbers are rounded to a tenth of a pixel. */
 const formatAttribute = (value: string | number): string =>

@@ -2,7 +2,7 @@
  * Builds HTML in which text is escaped by default. Only the `html` template and `trusted` create
  * markup, so a name from a file cannot become an element or an attribute.
  */
-import { escapeXml } from '../diagrams/svg.ts';
+import { escapeXml } from '../../runtime/xml-text.ts';
 
 export interface Markup {
   readonly markup: string;

@@ -1,5 +1,5 @@
 /** Formats the flat XML files that SUMO and netconvert read. */
-import { escapeXml } from '../../formats/sumo/programs/program-file.ts';
+import { escapeXml } from '../../runtime/xml-text.ts';
 
 type Attributes = Readonly<Record<string, string | number | undefined>>;
 

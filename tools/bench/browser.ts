@@ -5,8 +5,8 @@ import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { extname, join } from 'node:path';
 import { type Browser, chromium } from 'playwright-core';
+import { findExecutable } from '../../runtime/files/executables.ts';
 import { resolvePackagePath } from '../../runtime/files/installation.ts';
-import { findExecutable } from './executables.ts';
 
 /** The names of Chromium's executable, in order of preference. */
 const PROGRAMS = ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome'];

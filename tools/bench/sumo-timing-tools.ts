@@ -10,6 +10,7 @@
  * - They run with a cycle for each light, a common cycle and the existing cycles. One simulation of
  *   each selects the best.
  */
+
 import { execFile } from 'node:child_process';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -22,6 +23,7 @@ import { formatProgramFile } from '../../formats/sumo/programs/program-file.ts';
 import { mergePrograms, type SumoProgram } from '../../formats/sumo/programs/signal-programs.ts';
 import type { SumoScenario } from '../../formats/sumo/scenario.ts';
 import { sumOf } from '../../protocol/arithmetic.ts';
+import { escapeXml } from '../../runtime/xml-text.ts';
 import { runInParallel } from '../../studies/comparison/parallel-runs.ts';
 import { computeMean } from '../../studies/comparison/statistics.ts';
 import { formatBaselinePrograms } from '../../studies/drive/simulator/baseline-programs.ts';
@@ -115,7 +117,7 @@ const writeInputs = async (
   const vehicles = Array.from({ length: Math.round((trips.length * HOUR_S) / periodS) }, (_, k) => {
     const { edges = [], type = '' } = trips[Math.floor((k * periodS) / HOUR_S)] ?? {};
     const name = scenario.fleet?.classOf(type) ?? '';
-    const route = edges.join(' ').replaceAll('&', '&amp;');
+    const route = escapeXml(edges.join(' '));
     return `<vehicle id="${k}" depart="0" type="${WEIGHTED_TYPES.test(name) ? name : 'car'}">\n<route edges="${route}"/>\n</vehicle>\n`;
   });
   await writeFile(join(folder, 'routes.xml'), `<routes>\n${vehicles.join('')}</routes>\n`);

@@ -3,7 +3,8 @@
  * on a phone. It has its own background, because a page's theme need not be the system's.
  */
 
-import { element, escapeXml, textElement } from '../../studies/diagrams/svg.ts';
+import { escapeXml } from '../../runtime/xml-text.ts';
+import { element, textElement } from '../../studies/diagrams/svg.ts';
 
 interface BarChart {
   readonly title: string;

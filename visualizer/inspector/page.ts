@@ -4,7 +4,9 @@
  * and receives only the data that it displays. If it does not load, the page goes on to the
  * Statecharts view of the web UI.
  */
+
 import { createHash } from 'node:crypto';
+import { escapeXml } from '../../runtime/xml-text.ts';
 import { STATECHARTS_PATH, TOKEN_KEY } from '../model/inspector-paths.ts';
 
 const HOSTED_INSPECTOR = new URL('https://stately.ai/inspect');
@@ -94,9 +96,6 @@ addEventListener('message', (event) => {
 const cspHash = (text: string): string =>
   `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
 
-const escapeHtml = (text: string): string =>
-  text.replaceAll('&', '&amp;').replaceAll('"', '&quot;').replaceAll('<', '&lt;');
-
 interface InspectorPage {
   readonly html: string;
   readonly headers: Readonly<Record<string, string>>;
@@ -138,12 +137,12 @@ export const buildInspectorPage = (
 <h1>Greenwave</h1>
 ${hasStatecharts ? link : ''}
 <div role="status">
-<p id="waiting">Waiting for the inspector from ${escapeHtml(inspector.host)}. ${hasStatecharts ? fallback : ''}</p>
+<p id="waiting">Waiting for the inspector from ${escapeXml(inspector.host)}. ${hasStatecharts ? fallback : ''}</p>
 <p id="no-node" hidden>${hint}</p>
 </div>
 </header>
 <script>${script}</script>
-<main><iframe src="${escapeHtml(inspector.href)}" title="Stately inspector" referrerpolicy="no-referrer"></iframe></main>
+<main><iframe src="${escapeXml(inspector.href)}" title="Stately inspector" referrerpolicy="no-referrer"></iframe></main>
 </body>
 </html>
 `,

@@ -2,6 +2,7 @@
  * Reads a file that the user has selected. Compression is detected by content rather than by file
  * name, and the size limit also applies after decompression.
  */
+import { detectCompression } from '../../protocol/compression.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 
 /** Maximum size of a file that the web UI can load, in bytes. */
@@ -16,7 +17,11 @@ export async function* streamFileBytes(file: File, bytesMax: number): AsyncGener
       `${bytesMax / 1024 ** 2} MB, uncompressed. Open a part of it, or use the greenwave command`,
   );
   if (file.size > bytesMax) throw tooLarge;
-  const compression = await detectCompression(file);
+  const head = await file
+    .slice(0, 2)
+    .arrayBuffer()
+    .catch(() => Promise.reject(unreadableError(file)));
+  const compression = detectCompression(new Uint8Array(head));
   const stream = compression
     ? file.stream().pipeThrough(new DecompressionStream(compression))
     : file.stream();
@@ -60,17 +65,6 @@ export const readFileHead = async (file: File): Promise<Uint8Array> => {
 
 const unreadableError = ({ name }: File) =>
   new OperatorError(`${name} cannot be read. If it is a folder, select the files in it`);
-
-/** Signal controllers compress with zlib (RFC 1950), and users typically with gzip (RFC 1952). */
-const detectCompression = async (file: File): Promise<'gzip' | 'deflate' | undefined> => {
-  const head = await file
-    .slice(0, 2)
-    .arrayBuffer()
-    .catch(() => Promise.reject(unreadableError(file)));
-  const [first = 0, second = 0] = new Uint8Array(head);
-  if (first === 0x1f && second === 0x8b) return 'gzip';
-  return first === 0x78 && (first * 256 + second) % 31 === 0 ? 'deflate' : undefined;
-};
 
 const concatenate = (chunks: readonly Uint8Array[]): Uint8Array => {
   const bytes = new Uint8Array(chunks.reduce((sum, { length }) => sum + length, 0));

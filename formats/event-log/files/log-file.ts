@@ -1,8 +1,10 @@
 /** Opens files as log sources. Compressed files are detected by their content and decompressed. */
+
 import { open, stat } from 'node:fs/promises';
 import { basename, dirname, resolve } from 'node:path';
 import { pipeline } from 'node:stream';
 import { constants, createUnzip, unzipSync } from 'node:zlib';
+import { detectCompression } from '../../../protocol/compression.ts';
 import {
   createMemorySource,
   DECOMPRESSED_MEGABYTES_MAX,
@@ -66,15 +68,8 @@ const readPipe = async (path: string, megabytesMax: number): Promise<Uint8Array>
   );
 };
 
-/**
- * A zlib stream starts with 0x78, and its first two bytes are a multiple of 31. A gzip stream
- * starts with 0x1f8b.
- */
-const isCompressed = ([first = 0, second = 0]: Uint8Array): boolean =>
-  (first === 0x78 && (first * 256 + second) % 31 === 0) || (first === 0x1f && second === 0x8b);
-
 const decompress = async (source: LogSource, note: Note): Promise<LogSource> => {
-  if (!isCompressed(new Uint8Array(await source.slice(0, 2)))) return source;
+  if (!detectCompression(new Uint8Array(await source.slice(0, 2)))) return source;
   if (source.byteLength > IN_MEMORY_BYTES_MAX) return createUnzipSource(source, note);
   const bytes = await source.slice(0);
   const unzip = (finishFlush: number) =>

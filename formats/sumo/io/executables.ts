@@ -1,8 +1,9 @@
 /** Locates SUMO's executables on this host, and provides installation and version hints. */
+
 import { execFile } from 'node:child_process';
-import { accessSync, constants, statSync } from 'node:fs';
-import { basename, delimiter, dirname, join, relative, resolve } from 'node:path';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import { promisify } from 'node:util';
+import { findExecutable } from '../../../runtime/files/executables.ts';
 import { quotePath } from '../../import/map-format.ts';
 import { SumoError } from './error.ts';
 import { isPlainPath } from './folder-links.ts';
@@ -24,10 +25,7 @@ const describeInstallation = (): string =>
 export const findSumo = (program: SumoExecutable, environment: Environment): string => {
   // A copy of the environment has the spelling that Windows uses.
   const { SUMO_HOME, Path, PATH = Path, DISPLAY } = environment;
-  const file = process.platform === 'win32' ? `${program}.exe` : program;
-  const homes = SUMO_HOME ? [join(SUMO_HOME, 'bin')] : [];
-  const folders = [...homes, ...(PATH ?? '').split(delimiter).filter(Boolean)];
-  const found = folders.map((folder) => join(folder, file)).find(isExecutable);
+  const found = findExecutable(program, SUMO_HOME && join(SUMO_HOME, 'bin'), PATH);
   if (found !== undefined) {
     if (program !== 'sumo-gui' || process.platform !== 'linux' || DISPLAY) return found;
     throw new SumoError('sumo-gui needs an X display, but DISPLAY is not set; omit --gui');
@@ -119,13 +117,4 @@ export const explainUnknownOption = async (
   if (!error.includes('No option with the name')) return undefined;
   const installed = await readInstalledVersion(environment).catch(() => '(unknown version)');
   return `SUMO ${installed} is installed; remove the option, or install a version that supports it`;
-};
-
-const isExecutable = (path: string): boolean => {
-  try {
-    accessSync(path, constants.X_OK);
-    return statSync(path).isFile();
-  } catch {
-    return false;
-  }
 };

@@ -2,6 +2,7 @@
  * Formats signal programs as a SUMO additional file. SUMO runs the program that it loads last for
  * each traffic light, so these programs take effect without changing the network.
  */
+import { escapeXml } from '../../../runtime/xml-text.ts';
 import { formatLogNumbers } from './log-numbers.ts';
 import type { SumoPhase, SumoProgram } from './signal-programs.ts';
 import { formatStatedTimes } from './stated-times.ts';
@@ -54,6 +55,3 @@ const formatAttributes = (values: Readonly<Record<string, string | number | unde
     .filter(([, value]) => value !== undefined)
     .map(([name, value]) => ` ${name}="${escapeXml(`${value}`)}"`)
     .join('');
-
-export const escapeXml = (text: string): string =>
-  text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('"', '&quot;');

@@ -9,8 +9,8 @@
 
 import { createXmlReader } from '../../../formats/sumo/io/xml.ts';
 import type { ApproachZone } from '../../../formats/sumo/network/approach-zones.ts';
-import { escapeXml } from '../../../formats/sumo/programs/program-file.ts';
 import { sumOf } from '../../../protocol/arithmetic.ts';
+import { escapeXml } from '../../../runtime/xml-text.ts';
 import type { ApproachDelay, IntersectionDelay } from '../summary/output-figures.ts';
 import type { EntryWait } from './entry-waits.ts';
 

@@ -7,13 +7,14 @@
  * wherever they stand. SUMO's route output would give the same times, but a scenario may need that
  * output itself, and it omits the vehicles that could not enter.
  */
+
 import type { StreetRecord } from '../../../formats/sumo/io/street-record.ts';
 import { parseSumoTime } from '../../../formats/sumo/io/time.ts';
 import { createXmlReader } from '../../../formats/sumo/io/xml.ts';
 import { createInternalLengthLookup } from '../../../formats/sumo/network/internal-lanes.ts';
 import type { SumoNetwork } from '../../../formats/sumo/network/sumo-network.ts';
-import { escapeXml } from '../../../formats/sumo/programs/program-file.ts';
 import { sumOf } from '../../../protocol/arithmetic.ts';
+import { escapeXml } from '../../../runtime/xml-text.ts';
 import type { MovementDelay } from '../summary/output-figures.ts';
 
 type Movement = StreetRecord['movements'][number];

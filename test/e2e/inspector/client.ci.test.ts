@@ -4,6 +4,7 @@ import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
+import { type WebSocket, WebSocketServer } from 'ws';
 import { InspectorServer } from '../../../visualizer/inspector/server.ts';
 import { GREETING } from '../../../xstate-tools/inspector-client/messages.ts';
 import { nextPort } from '../../ports.ts';
@@ -104,6 +105,30 @@ test.each([
   const code =
     "for (let k = 0; k < 600; k += 1) door.send({ type: 'x', text: 'x'.repeat(9_000) });";
   expect(await start(port, code).exitCode).toBe(0);
+});
+
+test('a program that idles stays connected to a busy inspector, which then gets every event', async () => {
+  const server = new WebSocketServer({ host: '127.0.0.1', port: 0 });
+  onTestFinished(() => server.close());
+  await once(server, 'listening');
+  const events = new Set<string>();
+  const connections: WebSocket[] = [];
+  server.on('connection', (socket) => {
+    connections.push(socket);
+    socket.on('message', (data) => events.add(/"type":"x\d+"/.exec(String(data))?.[0] ?? ''));
+    socket.send(GREETING);
+    socket.pause();
+  });
+  // The 6 MB exceed the kernel's buffers, and the program idles for longer than it would linger.
+  const code = `
+    for (let k = 0; k < 600; k += 1) door.send({ type: 'x' + k, text: 'x'.repeat(4_900) });
+    setTimeout(console.log, 2_000);
+    process.stdin.resume();`;
+  await once(start((server.address() as AddressInfo).port, code).child.stdout, 'data');
+  connections[0]?.resume();
+  await expect.poll(() => events.has('"type":"x599"'), { timeout: 20_000 }).toBe(true);
+  expect([...events].filter(Boolean)).toHaveLength(600);
+  expect(connections).toHaveLength(1);
 });
 
 test.each([

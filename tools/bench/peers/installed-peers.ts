@@ -2,9 +2,9 @@
  * Detects which of the systems used for comparison are installed, and provides installation
  * instructions for the others.
  */
-import { constants } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { canAccess, findExecutable } from '../executables.ts';
+import { findExecutable } from '../../../runtime/files/executables.ts';
 import { GO_SOURCES } from './go-program.ts';
 
 /**
@@ -34,8 +34,7 @@ export type PeerName = keyof typeof PEERS;
 export const isInstalled = (name: PeerName, path = process.env['PATH'] ?? ''): boolean => {
   const { programs, libraries } = PEERS[name];
   const hasProgram = (program: string) => findExecutable(program, path) !== undefined;
-  const hasLibrary = (library: string) =>
-    canAccess(join(GO_SOURCES, 'src', library), constants.R_OK);
+  const hasLibrary = (library: string) => existsSync(join(GO_SOURCES, 'src', library));
   return programs.every(hasProgram) && libraries.every(hasLibrary);
 };
 
