@@ -1,10 +1,9 @@
 /**
- * Decodes user-supplied text files: UTF-8 and UTF-16 with or without a byte order mark, and XML in
- * its declared encoding.
+ * Decodes user-supplied text files with `TextDecoder`: UTF-8, UTF-16, and XML in its declared encoding.
  *
- * A file in any other code page is rejected with the line number of the first invalid byte. Decoded
- * as UTF-8, such a file would still parse but contain corrupted names, so its nodes would disagree
- * with nodes that have a correct copy. A workbook is rejected as such, because the remedy differs.
+ * Invalid bytes are rejected with their line number. Decoded leniently, a district file would still
+ * parse but contain corrupted names, so its nodes would disagree with nodes that have a correct
+ * copy. A workbook is rejected as such, because the remedy differs.
  */
 
 /**
@@ -15,30 +14,35 @@ export class EncodingError extends Error {
   override readonly name = 'EncodingError';
 }
 
-/**
- * The Windows-1252 characters for bytes 0x80 to 0x9F, which are control characters in Latin-1.
- * Node.js 20 wrongly decodes Windows-1252 as Latin-1.
- */
-const WINDOWS_1252 = '€\u0081‚ƒ„…†‡ˆ‰Š‹Œ\u008dŽ\u008f\u0090‘’“”•–—˜™š›œ\u009džŸ';
-
-const remapWindows1252 = (text: string): string =>
-  text.replace(
-    /[\u0080-\u009f]/g,
-    (character) => WINDOWS_1252[character.charCodeAt(0) - 0x80] ?? character,
-  );
-
 type Decoder = InstanceType<typeof TextDecoder>;
+
+/** Names the encoding of bytes that are not UTF-8. */
+type CodePageDetector = (bytes: Uint8Array) => string;
 
 /** Decodes a file in chunks. The first chunk must contain the XML declaration, if there is one. */
 export class InputDecoder {
   #decoder: Decoder | undefined;
+  /** Undefined once a character other than ASCII has settled the encoding. */
+  #detectCodePage: CodePageDetector | undefined;
+  /** Until then, the bytes of a character that continues in the next chunk. */
+  #pending: Uint8Array = new Uint8Array();
   #line = 1;
+
+  /** With `detectCodePage`, a file that does not state its encoding need not be in UTF-8. */
+  constructor(detectCodePage?: CodePageDetector) {
+    this.#detectCodePage = detectCodePage;
+  }
+
+  /** The encoding of the bytes so far. */
+  get encoding(): string {
+    return this.#decoder?.encoding ?? 'utf-8';
+  }
 
   /** Decodes the next chunk. Throws `EncodingError` if the bytes are invalid. */
   write(bytes: Uint8Array): string {
     if (bytes.length === 0) return '';
-    this.#decoder ??= createDecoder(bytes);
-    return this.#decode(this.#decoder, bytes, true);
+    this.#decoder ??= this.#createDecoder(bytes);
+    return this.#decode(this.#decoder, bytes, { stream: true });
   }
 
   /**
@@ -46,30 +50,49 @@ export class InputDecoder {
    * character is truncated.
    */
   end(): string {
-    return this.#decoder ? this.#decode(this.#decoder, new Uint8Array(), false) : '';
+    return this.#decoder ? this.#decode(this.#decoder, new Uint8Array(), { stream: false }) : '';
   }
 
-  #decode(decoder: Decoder, bytes: Uint8Array, stream: boolean): string {
+  #createDecoder(head: Uint8Array): Decoder {
+    const problem = describeUndecodable(head);
+    if (problem !== undefined) throw new EncodingError(problem);
+    const encoding = findStatedEncoding(head);
+    if (encoding !== undefined) this.#detectCodePage = undefined;
+    return new TextDecoder(encoding, { fatal: true });
+  }
+
+  #decode(decoder: Decoder, bytes: Uint8Array, options: { stream: boolean }): string {
     let text: string;
     try {
-      text = decoder.decode(bytes, { stream });
+      text = decoder.decode(bytes, options);
     } catch {
-      throw this.#createError(bytes, decoder.encoding);
+      if (!this.#detectCodePage) throw this.#createError(bytes);
+      const undecoded = Uint8Array.from([...this.#pending, ...bytes]);
+      this.#decoder = new TextDecoder(this.#detectCodePage(undecoded), { fatal: true });
+      this.#detectCodePage = undefined;
+      return this.write(undecoded);
     }
     this.#line += countLineBreaks(text);
-    return decoder.encoding === 'windows-1252' ? remapWindows1252(text) : text;
+    if (this.#detectCodePage && /\P{ASCII}/u.test(text)) this.#detectCodePage = undefined;
+    if (this.#detectCodePage)
+      this.#pending = Uint8Array.of(...this.#pending, ...bytes.subarray(text.length));
+    return text;
   }
 
-  #createError(bytes: Uint8Array, encoding: string): EncodingError {
+  #createError(bytes: Uint8Array): EncodingError {
+    const { encoding } = this;
     const [before = ''] = new TextDecoder(encoding, { ignoreBOM: true })
       .decode(bytes)
       .split('\ufffd');
     const line = this.#line + countLineBreaks(before);
     const byte = encoding === 'utf-8' ? bytes[new TextEncoder().encode(before).length] : undefined;
     if (byte === undefined) {
-      return new EncodingError(`line ${line} is not valid ${encoding.toUpperCase()}`);
+      return new EncodingError(
+        `line ${line} is not valid ${encoding.toUpperCase()}; save the file as UTF-8`,
+      );
     }
-    const character = remapWindows1252(String.fromCharCode(byte));
+    // Without `stream`, Node.js 20 decodes Windows-1252 as Latin-1.
+    const character = new TextDecoder('windows-1252').decode(Uint8Array.of(byte), { stream: true });
     return new EncodingError(
       `the file is not encoded in UTF-8: line ${line} contains a byte that is “${character}” in Windows-1252. Save it as UTF-8`,
     );
@@ -90,15 +113,24 @@ export const decodeText = (bytes: Uint8Array): string => {
   return decoder.write(bytes) + decoder.end();
 };
 
-const createDecoder = (head: Uint8Array): Decoder => {
+/** Only this many leading bytes are examined to recognise a file. */
+const HEAD_BYTES = 64 * 1024;
+
+/** Decodes the start of a file, to recognise its format. Invalid bytes are replaced. */
+export const decodeHead = (head: Uint8Array): string =>
+  new TextDecoder(detectUtf16(head)).decode(head.subarray(0, HEAD_BYTES), { stream: true });
+
+/** Returns the cause and the remedy if the start of a file shows that it cannot be decoded. */
+export const describeUndecodable = (head: Uint8Array): string | undefined => {
   const workbook = describeWorkbook(head);
-  if (workbook !== undefined) throw new EncodingError(`the file is ${workbook}`);
-  const encoding = detectUnicodeEncoding(head) ?? parseDeclaredEncoding(head) ?? 'utf-8';
+  if (workbook !== undefined) return `the file is ${workbook}`;
+  if (head.length >= 4 && !head.subarray(0, 4).some(Boolean))
+    return 'the file is not text; check that this is the right file';
+  const encoding = findStatedEncoding(head);
   try {
-    return new TextDecoder(encoding, { fatal: true });
+    return void new TextDecoder(encoding);
   } catch {
-    const name = encoding.slice(0, 40);
-    throw new EncodingError(`unsupported encoding (${name}); save the file as UTF-8`);
+    return `unsupported encoding (${encoding?.slice(0, 40)}); save the file as UTF-8`;
   }
 };
 
@@ -118,16 +150,18 @@ export const describeWorkbook = (head: Uint8Array): string | undefined => {
   return isWorkbook ? 'a workbook; save the sheet as CSV' : undefined;
 };
 
-/**
- * Detects a Unicode encoding from the byte order mark. UTF-16 JSON and XML without a byte order
- * mark are also detected, because they start with an ASCII character, which has one zero byte.
- */
-const detectUnicodeEncoding = ([a, b, c, d]: Uint8Array): string | undefined => {
+/** Returns the encoding that the start of a file states, as in appendix F of XML 1.0. */
+const findStatedEncoding = (head: Uint8Array): string | undefined => {
+  const [a, b, c, d] = head;
   if (a === 0xef && b === 0xbb && c === 0xbf) return 'utf-8';
   const isUtf32 = (a === 0 && b === 0) || (c === 0 && d === 0 && (b === 0 || b === 0xfe));
-  if (isUtf32) return 'UTF-32';
+  return isUtf32 ? 'UTF-32' : (detectUtf16(head) ?? parseDeclaredEncoding(head));
+};
+
+/** A file in UTF-16 starts with a byte order mark, or with an ASCII character, which has a zero byte. */
+const detectUtf16 = ([a, b]: Uint8Array): string | undefined => {
   if ((a === 0xff && b === 0xfe) || (a !== 0 && b === 0)) return 'utf-16le';
-  return (a === 0xfe && b === 0xff) || (a === 0 && b !== undefined) ? 'utf-16be' : undefined;
+  return (a === 0xfe && b === 0xff) || (a === 0 && b) ? 'utf-16be' : undefined;
 };
 
 /** Number of leading bytes that are searched for an XML declaration. */

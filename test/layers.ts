@@ -53,7 +53,12 @@ export const LAYERS: Record<string, Layer> = {
 export const SIBLING_IMPORTS: Record<string, readonly string[]> = {
   // NEMA exports read Synchro files.
   'formats/sumo': ['formats/import/', 'formats/synchro/'],
-  'formats/synchro': ['formats/import/', 'formats/intersection-design/national-flash.ts'],
+  'formats/event-log': ['formats/csv/'],
+  'formats/synchro': [
+    'formats/csv/',
+    'formats/import/',
+    'formats/intersection-design/national-flash.ts',
+  ],
   'formats/file-kinds': ['formats/synchro/'],
   'formats/intersection-design': ['formats/import/'],
   'gateways/ntcip': ['gateways/event-recorder/'],

@@ -13,7 +13,7 @@ import {
   withStudyErrors,
 } from '../../formats/synchro/synchro-input.ts';
 import { SynchroError } from '../../formats/synchro/utdf/tables.ts';
-import { encodeLike } from '../../formats/synchro/utdf/utdf-text.ts';
+import { encodeLike } from '../../formats/synchro/utdf/utdf-encoding.ts';
 import { writeVolumes } from '../../formats/synchro/volume-writer.ts';
 import type { DistrictFile } from '../../protocol/district/district.ts';
 import {

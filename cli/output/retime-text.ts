@@ -21,7 +21,7 @@ import {
   nameStreets,
   type SheetRow,
 } from '../../studies/retime-sumo/timing-sheet.ts';
-import { formatCsvField } from './row-text.ts';
+import { formatSheetCsv } from './row-text.ts';
 
 export interface RetimeContext {
   readonly scenario: string;
@@ -155,7 +155,7 @@ export const formatRetimeProgress = (progress: RetimeProgress): string => {
 };
 
 export const formatTimingSheet = (rows: readonly SheetRow[]): string =>
-  [
+  formatSheetCsv([
     ['intersection', 'item', 'setting', 'before (s)', 'after (s)', 'note'],
     ...rows.map((row) => [
       row.intersection,
@@ -165,6 +165,4 @@ export const formatTimingSheet = (rows: readonly SheetRow[]): string =>
       row.afterS,
       row.note,
     ]),
-  ]
-    .map((fields) => `${fields.map((field) => formatCsvField(field ?? null)).join(',')}\n`)
-    .join('');
+  ]);

@@ -18,7 +18,7 @@ import {
 } from '../../studies/retime-synchro/output/traffic-text.ts';
 import { groupWarnings } from '../../studies/retime-synchro/output/warnings.ts';
 import type { Verification } from '../../studies/scenario/verification.ts';
-import { formatCsvField } from './row-text.ts';
+import { formatSheetCsv } from './row-text.ts';
 
 const ROWS_MAX = 30;
 const ITEMS_MAX = 5;
@@ -76,8 +76,6 @@ export const formatUtdfRetiming = (
 
 /** Without a byte order mark, Excel reads a name such as Peña in the local code page. */
 export const formatSheet = (rows: readonly (readonly SheetCell[])[]): string => {
-  const text = rows
-    .map((cells) => `${cells.map((cell) => formatCsvField(cell ?? null)).join(',')}\n`)
-    .join('');
+  const text = formatSheetCsv(rows);
   return /\P{ASCII}/u.test(text) ? `\ufeff${text}` : text;
 };

@@ -1,5 +1,6 @@
 /** Formats the result rows of `greenwave measures` as CSV, JSON or human-readable tables. */
 
+import { type CsvCell, formatCsv, formatCsvLine } from '../../formats/csv/csv-text.ts';
 import { formatTable } from '../../runtime/io/fitted-table.ts';
 import type { MeasureInfo, Row, Value } from '../../studies/measures/measure.ts';
 
@@ -20,38 +21,29 @@ const formatTimestamp = (time: Date): string => {
 };
 
 /**
- * Formats a number with nine significant digits. This is enough for 32-bit floats, the type used in
+ * Rounds a number to nine significant digits. This is enough for 32-bit floats, the type used in
  * the performance measure tables of the Oregon Department of Transportation.
  */
-const formatNumber = (value: number): string => {
-  const text = `${value}`;
-  return text.length <= SIGNIFICANT_DIGITS
-    ? text
-    : `${Number(value.toPrecision(SIGNIFICANT_DIGITS))}`;
-};
+const roundNumber = (value: number): number =>
+  `${value}`.length <= SIGNIFICANT_DIGITS ? value : Number(value.toPrecision(SIGNIFICANT_DIGITS));
 
-/** Matches text that a spreadsheet would interpret as a formula (CSV injection). */
-const FORMULA = /^[=+@\t\r-]/;
-const NUMBER = /^-?\d+(\.\d+)?$/;
-
-export const formatCsvField = (value: Value): string => {
-  if (value === null) return '';
+const toCsvCell = (value: Value | undefined): CsvCell => {
   if (value instanceof Date) return formatTimestamp(value);
-  if (typeof value !== 'string')
-    return typeof value === 'number' ? formatNumber(value) : `${value}`;
-  const text = FORMULA.test(value) && !NUMBER.test(value) ? `'${value}` : value;
-  return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
+  return typeof value === 'number' ? roundNumber(value) : value;
 };
 
-export const formatCsvHeader = ({ columns }: MeasureInfo): string => columns.join(',');
+export const formatSheetCsv = (rows: readonly (readonly (Value | undefined)[])[]): string =>
+  formatCsv(rows.map((cells) => cells.map(toCsvCell)));
+
+export const formatCsvHeader = ({ columns }: MeasureInfo): string => formatCsvLine(columns);
 
 export const formatCsvRow = ({ columns }: MeasureInfo, row: Row): string =>
-  columns.map((column) => formatCsvField(row[column] ?? null)).join(',');
+  formatCsvLine(columns.map((column) => toCsvCell(row[column])));
 
 /** Converts a value for JSON output. Numeric device ids become numbers, as in the event logs. */
 const toJsonValue = (value: Value): Value => {
   if (value instanceof Date) return formatTimestamp(value).replace(' ', 'T');
-  if (typeof value === 'number') return Number(formatNumber(value));
+  if (typeof value === 'number') return roundNumber(value);
   return typeof value === 'string' && /^(0|[1-9]\d{0,14})$/.test(value) ? Number(value) : value;
 };
 
@@ -61,7 +53,7 @@ export const formatJsonRow = (row: Row): string =>
   );
 
 const formatCell = (value: Value): string =>
-  typeof value === 'number' ? `${Math.round(value * 1000) / 1000}` : formatCsvField(value);
+  typeof value === 'number' ? `${Math.round(value * 1000) / 1000}` : `${toCsvCell(value) ?? ''}`;
 
 /** The leading columns with these names identify a row. */
 const KEY_COLUMNS = ['TimeStamp', 'DeviceId', 'Phase', 'Detector', 'EventId'];

@@ -2,7 +2,7 @@
  * Recognises the kind of a file from its first bytes, for the command line and the web UI. It does
  * not validate the file, and it uses no file system, so that it also runs in a browser.
  */
-import { describeWorkbook, EncodingError, InputDecoder } from '../../protocol/input-text.ts';
+import { decodeHead, describeWorkbook } from '../../protocol/input-text.ts';
 import { indicatesKeyFile, listTopLevelKeys } from '../../protocol/json-keys.ts';
 import { isVolumeFile } from '../synchro/counts/volume-file.ts';
 import { isUtdf } from '../synchro/utdf/tables.ts';
@@ -34,9 +34,6 @@ export const FILE_KIND_NAMES = {
 
 export type FileKind = keyof typeof FILE_KIND_NAMES;
 type Rules<Test> = readonly (readonly [Test, FileKind])[];
-
-/** Only this many leading bytes are examined. */
-const HEAD_BYTES = 64 * 1024;
 
 const SIGNATURES: Rules<RegExp> = [
   [/^%PDF/, 'pdf'],
@@ -97,20 +94,9 @@ export const recogniseFile = (name: string, head: Uint8Array): FileKind | undefi
   if (SOURCE_CODE.test(name)) return undefined;
   return (
     matchText(SIGNATURES, String.fromCharCode(...head.subarray(0, 16))) ??
-    recogniseText(decodeHead(head)) ??
+    recogniseText(decodeHead(head).trimStart()) ??
     matchText(EXTENSIONS, name)
   );
-};
-
-/** Decodes the start of a file without its leading spaces. Invalid bytes are replaced. */
-export const decodeHead = (head: Uint8Array): string => {
-  const bytes = head.subarray(0, HEAD_BYTES);
-  try {
-    return new InputDecoder().write(bytes).trimStart();
-  } catch (error) {
-    if (!(error instanceof EncodingError)) throw error;
-    return new TextDecoder().decode(bytes).trimStart();
-  }
 };
 
 const recogniseText = (text: string): FileKind | undefined => {

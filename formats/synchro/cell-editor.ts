@@ -1,6 +1,9 @@
 /** Changes single cells in the text of a UTDF file, in its own number format, and nothing else. */
+
 import { assert } from '../../protocol/assert.ts';
 import { appendTo } from '../../protocol/collections.ts';
+import { formatCsvLine } from '../csv/csv-text.ts';
+import { splitRecord } from '../csv/records.ts';
 import type { Row } from './utdf/records.ts';
 import type { Tables } from './utdf/tables.ts';
 
@@ -14,6 +17,7 @@ export const createCellEditor = (text: string, tables: Tables) => {
   const { separator } = tables;
   // Lines are at the even indices, and their line breaks at the odd ones.
   const parts = text.split(/(\r\n|\n|\r)/);
+  const lineBreak = parts[1] ?? '\n';
   const added = new Map<number, string[]>();
   const hasDecimalComma = [...tables.phases.values(), ...tables.lanes.values()].some((records) =>
     [...records.values()].some((row) => [...row.values()].some((cell) => DECIMAL_COMMA.test(cell))),
@@ -22,13 +26,20 @@ export const createCellEditor = (text: string, tables: Tables) => {
     const location = tables.locate(row);
     assert(location !== undefined, 'an edited row is in the file');
     const at = 2 * location.line;
-    // A separator is outside quotes if an even number of them follows.
-    const fields = (parts[at] ?? '').split(new RegExp(`[${separator}](?=(?:[^"]*"[^"]*")*[^"]*$)`));
+    // The lines of a row become one part.
+    const end = at + 2 * location.lineCount - 1;
+    const record = parts.slice(at, end).join('');
+    parts.fill('', at, end)[at] = record;
+    // A cell keeps its spelling. It has as many separators in the file as in its value.
+    const pieces = record.split(separator);
+    const fields = splitRecord(record, separator).map((value) =>
+      pieces.splice(0, value.split(separator).length).join(separator),
+    );
     return { at, fields, columns: location.columns };
   };
   const format = (value: number | undefined, old = '') => {
     const cell = hasDecimalComma ? `${value ?? ''}`.replace('.', ',') : `${value ?? ''}`;
-    return cell.includes(separator) || old.startsWith('"') ? `"${cell}"` : cell;
+    return formatCsvLine([cell], { separator, quotesAll: old.startsWith('"') });
   };
   return {
     write: (row: Row, column: string, value: number | undefined): void => {
@@ -46,6 +57,6 @@ export const createCellEditor = (text: string, tables: Tables) => {
       appendTo(added, at, cells.with(0, record).join(separator));
     },
     toText: (): string =>
-      parts.map((part, at) => [part, ...(added.get(at) ?? [])].join(parts[1] ?? '\n')).join(''),
+      parts.map((part, at) => [part, ...(added.get(at) ?? [])].join(lineBreak)).join(''),
   };
 };

@@ -1,5 +1,5 @@
 /** Writes the volumes with which a study was made into the text of a UTDF file. */
-import { normaliseName } from '../../protocol/csv-line.ts';
+import { normaliseName } from '../csv/column-names.ts';
 import { createCellEditor } from './cell-editor.ts';
 import { MOVEMENT_COLUMN } from './utdf/movements.ts';
 import { readTables, type Tables } from './utdf/tables.ts';

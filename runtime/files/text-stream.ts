@@ -7,7 +7,12 @@ import { createReadStream } from 'node:fs';
 import { pipeline } from 'node:stream';
 import { createUnzip } from 'node:zlib';
 import { detectCompression } from '../../protocol/compression.ts';
-import { EncodingError, InputDecoder } from '../../protocol/input-text.ts';
+import {
+  decodeHead,
+  describeUndecodable,
+  EncodingError,
+  InputDecoder,
+} from '../../protocol/input-text.ts';
 
 /**
  * Thrown when a file is too long or cannot be decoded. The message is printed after the file name.
@@ -35,9 +40,13 @@ export async function* streamText(file: string, charactersMax: number): AsyncGen
   }
 }
 
-/** Reads the first chunk of a text file, which is enough to detect its format. */
+/** Reads the start of a text file, which is enough to detect its format. Throws `TextFileError`. */
 export const readFirstChunk = async (file: string): Promise<string> => {
-  for await (const chunk of streamText(file, Number.POSITIVE_INFINITY)) return chunk;
+  for await (const head of streamBytes(file)) {
+    const problem = describeUndecodable(head);
+    if (problem !== undefined) throw new TextFileError(problem);
+    return decodeHead(head);
+  }
   return '';
 };
 

@@ -1,7 +1,8 @@
 /** Generates the table of docs/reference/limits.md from the constants that the readers enforce. */
+
+import { ROW_LENGTH_MAX } from '../../formats/csv/records.ts';
 import { UNSORTED_EVENTS_MAX } from '../../formats/event-log/files/event-sorter.ts';
 import { PIPE_MEGABYTES_MAX } from '../../formats/event-log/files/log-file.ts';
-import { ROW_LENGTH_MAX } from '../../formats/event-log/formats/csv-table.ts';
 import * as detectors from '../../formats/event-log/formats/detector-table.ts';
 import * as econolite from '../../formats/event-log/formats/econolite-log.ts';
 import { DEVICES_MAX } from '../../formats/event-log/formats/event-table.ts';
@@ -11,9 +12,11 @@ import * as jsonTable from '../../formats/event-log/formats/json-table.ts';
 import { DECOMPRESSED_MEGABYTES_MAX } from '../../formats/event-log/formats/log-source.ts';
 import * as maxtime from '../../formats/event-log/formats/maxtime-table.ts';
 import * as parquet from '../../formats/event-log/formats/parquet-table.ts';
+import { LINES_WITHOUT_ROW_MAX } from '../../formats/event-log/formats/text-lines.ts';
 import { CONFIG_BYTES_MAX, NETWORK_CHARACTERS_MAX } from '../../formats/sumo/io/files.ts';
 import * as xml from '../../formats/sumo/io/xml.ts';
 import { INCLUDE_DEPTH_MAX } from '../../formats/sumo/scenario.ts';
+import { UTDF_BYTES_MAX, UTDF_LINES_MAX } from '../../formats/synchro/utdf/utdf-decoding.ts';
 import { PART_BYTES_MAX } from '../../protocol/district/check-sizes.ts';
 import * as district from '../../protocol/district/district.ts';
 import {
@@ -98,12 +101,23 @@ const ROWS: readonly Row[] = [
   xmlRow('SUMO configuration', CONFIG_BYTES_MAX),
   xmlRow('OpenStreetMap', NETWORK_CHARACTERS_MAX),
   {
+    file: 'Synchro file, timing sheet or counts',
+    size: formatBytes(UTDF_BYTES_MAX),
+    line: formatLength(ROW_LENGTH_MAX),
+    counts: [formatCount(UTDF_LINES_MAX, 'lines')],
+  },
+  {
     file: 'Any event log',
     size: `${formatMegabytes(PIPE_MEGABYTES_MAX)} from a pipe`,
     counts: [
       formatCount(DEVICES_MAX, 'devices'),
       formatCount(UNSORTED_EVENTS_MAX, 'events if not sorted by time'),
     ],
+  },
+  {
+    file: 'Event log in CSV',
+    line: formatLength(ROW_LENGTH_MAX),
+    counts: [formatCount(LINES_WITHOUT_ROW_MAX, 'consecutive lines without an event')],
   },
   {
     file: 'Event log in JSON',
@@ -131,6 +145,7 @@ const ROWS: readonly Row[] = [
   {
     file: 'Detector table',
     size: formatMegabytes(detectors.DETECTOR_TABLE_MEGABYTES_MAX),
+    line: `${formatLength(ROW_LENGTH_MAX)} in CSV`,
     counts: [formatCount(detectors.ROWS_MAX, 'rows')],
   },
 ];

@@ -25,6 +25,7 @@ import { decodeRecord } from '../../runtime/store/checksummed-record.ts';
 import { FrameReader } from '../../transport/frames.ts';
 import { FRAME_BYTES_MAX } from '../../transport/transport.ts';
 import { parseJournal } from '../../visualizer/sources/file-source.ts';
+import { csvTargets } from './csv-targets.ts';
 import type { FuzzTarget } from './fuzz-target.ts';
 import { keyTargets } from './key-targets.ts';
 import { raftTarget } from './raft-target.ts';
@@ -265,6 +266,7 @@ export const fuzzTargets: readonly FuzzTarget[] = [
   journal,
   traci,
   sumo,
+  ...csvTargets,
   ...keyTargets,
   raftTarget,
 ];

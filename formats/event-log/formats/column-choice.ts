@@ -3,7 +3,7 @@
  * export, and a row number beside `EventCode` in another. If several names fit, the content of the
  * first rows decides. If that fits equally well, the more specific name wins, with a warning.
  */
-import { normaliseName } from '../../../protocol/csv-line.ts';
+import { normaliseName } from '../../csv/column-names.ts';
 import { formatDistinct } from '../message-text.ts';
 import { formatCell, quote } from './cells.ts';
 import { type Cells, findColumns, type RowBatch, type TableSpec } from './table.ts';

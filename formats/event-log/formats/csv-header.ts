@@ -1,12 +1,11 @@
 /** Finds the separator and the header of a CSV file, or derives a missing header from the rows. */
-import { splitLine } from '../../../protocol/csv-line.ts';
+import { type CsvRecord, SEPARATORS, splitRecord, splitRecords } from '../../csv/records.ts';
 import { LogError } from '../log-error.ts';
 import { formatCount } from '../message-text.ts';
 import { quote } from './cells.ts';
 import type { Reporter } from './log-source.ts';
 import { findMissingColumns, SAMPLE_ROWS, type TableSpec } from './table.ts';
 
-const SEPARATORS = [',', ';', '\t', '|'];
 /**
  * Maximum number of lines to search for the header. Exports have only a few lines before it, such
  * as a title, an address or `sep=;`.
@@ -14,12 +13,6 @@ const SEPARATORS = [',', ';', '\t', '|'];
 const LINES_BEFORE_HEADER_MAX = 20;
 /** Fields beyond this number are not searched for column names. */
 const COLUMNS_MAX = 1_000;
-
-export interface Line {
-  readonly text: string;
-  /** The line number, starting at 1. */
-  readonly number: number;
-}
 
 export interface CsvLayout {
   readonly header: readonly string[];
@@ -35,7 +28,7 @@ interface LayoutContext extends Reporter {
 /** Splits a line at each possible separator. The split with the most fields is first. */
 const splitEachWay = (text: string): CsvLayout[] =>
   SEPARATORS.map((separator) => {
-    return { header: splitLine(text, separator).slice(0, COLUMNS_MAX), separator, text };
+    return { header: splitRecord(text, separator).slice(0, COLUMNS_MAX), separator, text };
   }).sort((one, other) => other.header.length - one.header.length);
 
 /** Returns the layout that a line defines, if it names all required columns. */
@@ -48,9 +41,9 @@ export const parseHeader = (text: string, spec: TableSpec): CsvLayout | undefine
  */
 export const findLayout = (
   file: string,
-  lines: readonly Line[],
+  lines: readonly CsvRecord[],
   { spec, note, describe }: LayoutContext,
-): { layout: CsvLayout; lines: Line[] } => {
+): { layout: CsvLayout; lines: CsvRecord[] } => {
   const top = lines.slice(0, LINES_BEFORE_HEADER_MAX);
   const describeTitle = (count: number) => {
     if (count > 0) describe?.(`skipped ${formatCount(count, 'line')} above the table`);
@@ -65,7 +58,7 @@ export const findLayout = (
   }
   // A line with a name for each column is a header, even if the names are unknown. They may show
   // that the table is something else, so it is not read by position.
-  const names = inferred && splitLine(top[inferred.start - 1]?.text ?? '', inferred.separator);
+  const names = inferred && splitRecord(top[inferred.start - 1]?.text ?? '', inferred.separator);
   if (!inferred || (names ?? []).filter((name) => /\p{L}/u.test(name)).length > 2) {
     throw createHeaderError(file, top, spec);
   }
@@ -76,20 +69,24 @@ export const findLayout = (
 };
 
 /** Searches the first `count` lines for the start of rows whose content reveals the columns. */
-const inferLayout = (lines: readonly Line[], count: number, { inferHeader }: TableSpec) => {
+const inferLayout = (lines: readonly CsvRecord[], count: number, { inferHeader }: TableSpec) => {
   for (const [start, { text }] of lines.slice(0, count).entries()) {
     const layout = splitEachWay(text).find(({ header }) => inferHeader?.([header]));
     if (!layout) continue;
     const { separator } = layout;
     const sample = lines.slice(start, start + SAMPLE_ROWS);
-    const header = inferHeader?.(sample.map((row) => splitLine(row.text, separator)));
+    const header = inferHeader?.(splitRecords(sample, separator));
     return header && { header, separator, start };
   }
   return undefined;
 };
 
 /** Reports the missing columns of the line that is most like a header. */
-const createHeaderError = (file: string, lines: readonly Line[], spec: TableSpec): LogError => {
+const createHeaderError = (
+  file: string,
+  lines: readonly CsvRecord[],
+  spec: TableSpec,
+): LogError => {
   const [best] = lines
     .map((line) => {
       return {
@@ -99,7 +96,7 @@ const createHeaderError = (file: string, lines: readonly Line[], spec: TableSpec
     })
     .sort((one, other) => one.missing.length - other.missing.length);
   return new LogError(
-    `${file}:${best?.number} has no column ${best?.missing.join(', ')} (found ${quote(best?.text)}); ` +
+    `${file}:${best?.line} has no column ${best?.missing.join(', ')} (found ${quote(best?.text)}); ` +
       `start the file with a header that names its columns in their order, such as ${spec.example}`,
   );
 };

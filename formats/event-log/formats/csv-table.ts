@@ -2,18 +2,18 @@
  * A lenient streaming CSV reader for files from databases, spreadsheets and text editors. It
  * accepts quoted values, empty lines and the repeated headers of concatenated files.
  */
-import { splitLine } from '../../../protocol/csv-line.ts';
+
 import { pluralise } from '../../../runtime/pluralise.ts';
+import { createCsvDecoder } from '../../csv/code-page.ts';
+import { type CsvRecord, RecordJoiner, ROW_LENGTH_MAX, splitRecords } from '../../csv/records.ts';
 import { LogError } from '../log-error.ts';
 import { formatCount } from '../message-text.ts';
 import { parseDigits } from './cells.ts';
-import { type CsvLayout, findLayout, type Line, parseHeader } from './csv-header.ts';
+import { type CsvLayout, findLayout, parseHeader } from './csv-header.ts';
 import type { LogSource } from './log-source.ts';
 import type { RowBatch, TableReader, TableSpec } from './table.ts';
-import { assertRowsContinue, readLines } from './text-lines.ts';
+import { assertRowsContinue, lineErrorsOf, readLines } from './text-lines.ts';
 
-/** Maximum length of a row. A row of an event log has fewer than 100 characters. */
-export const ROW_LENGTH_MAX = 65_536;
 /**
  * Matches empty rows, and the lines that SQL clients add: `-----,-----` below the header, and
  * `(12 rows affected)` or the completion time at the end.
@@ -25,8 +25,6 @@ const DOS_END_OF_FILE = '\x1a';
 /** Matches the lines of an Econolite header, which the vendors' decoders copy into their output. */
 const DECODER_HEADER =
   /^[\s"]*\d+[-/.][^,;\t]*[,;\t][\s"]{0,4}(?:Version #|Intersection #|IP Address|MAC Address|Controller Data Log Beginning|Phases in use|[^,;\t]*\.datz?[,;\s"]*$)/i;
-/** Matches a line that ends inside a quoted value, if the line has an odd number of quotes. */
-const OPEN_QUOTE = /(?:^|[,;\t|])"[^"]*(?:""[^"]*)*$/;
 
 export const readCsvTable: TableReader = async function* (source, spec, reporter) {
   let layout: CsvLayout | undefined;
@@ -56,7 +54,7 @@ export const readCsvTable: TableReader = async function* (source, spec, reporter
 const countRows = async (source: LogSource, check: (count: number) => void): Promise<void> => {
   let count = 0;
   let lastRow = 0;
-  for await (const { lines, first } of readLines(source, ROW_LENGTH_MAX)) {
+  for await (const { lines, first } of readCsvLines(source)) {
     const found = lines.filter(hasDigit).length;
     if (found > 0) lastRow = first;
     assertRowsContinue(source.name, lastRow, first);
@@ -65,28 +63,16 @@ const countRows = async (source: LogSource, check: (count: number) => void): Pro
   }
 };
 
-const isDecoderHeader = ({ text }: Line): boolean => DECODER_HEADER.test(text);
+const isDecoderHeader = ({ text }: CsvRecord): boolean => DECODER_HEADER.test(text);
 
-/** Yields the lines that have content. Lines are joined while a quoted value is open. */
+const readCsvLines = (source: LogSource) => readLines(source, ROW_LENGTH_MAX, createCsvDecoder());
+
+/** Yields the records that have content. */
 async function* readRows(source: LogSource) {
-  let open: Line | undefined;
-  const createQuoteError = ({ number }: Line) =>
-    new LogError(
-      `${source.name}:${number} has a quote that is not closed within ` +
-        `${formatCount(ROW_LENGTH_MAX, 'character')}; close or remove it`,
-    );
-  for await (const { lines, first, isUnterminated } of readLines(source, ROW_LENGTH_MAX)) {
-    const rows: Line[] = [];
-    lines.forEach((text, k) => {
-      const line = open ? { ...open, text: `${open.text}\n${text}` } : { text, number: first + k };
-      const isOpen = open ? !hasOddQuotes(text) : hasOddQuotes(text) && OPEN_QUOTE.test(text);
-      open = isOpen && (open || !isUnterminated) ? line : undefined;
-      if (open && open.text.length > ROW_LENGTH_MAX) throw createQuoteError(open);
-      if (!open && !isDecoration(line.text)) rows.push(line);
-    });
-    yield { lines: rows, first, isUnterminated };
-  }
-  if (open) throw createQuoteError(open);
+  const joiner = new RecordJoiner(lineErrorsOf(source));
+  for await (const batch of readCsvLines(source))
+    yield { ...batch, lines: joiner.write(batch).filter(({ text }) => !isDecoration(text)) };
+  joiner.end();
 }
 
 // Nearly every row starts with a digit, which is much faster to test than a regular expression.
@@ -95,27 +81,21 @@ const hasDigit = (text: string): boolean => startsWithDigit(text) || /\d/.test(t
 const isDecoration = (text: string): boolean =>
   !startsWithDigit(text) && (DECORATION.test(text) || text === DOS_END_OF_FILE);
 
-const hasOddQuotes = (text: string): boolean => {
-  let isOdd = false;
-  for (let at = text.indexOf('"'); at >= 0; at = text.indexOf('"', at + 1)) isOdd = !isOdd;
-  return isOdd;
-};
-
 interface Section {
   readonly layout: CsvLayout;
-  readonly lines: Line[];
+  readonly lines: CsvRecord[];
 }
 
-type HeaderFinder = (line: Line) => CsvLayout | undefined;
+type HeaderFinder = (line: CsvRecord) => CsvLayout | undefined;
 
 /** Like `parseHeader`, with a cache, because concatenated files repeat their header. */
 const createHeaderFinder = (file: string, spec: TableSpec): HeaderFinder => {
   const layouts = new Map<string, CsvLayout | undefined>();
-  return ({ text, number }) => {
+  return ({ text, line }) => {
     if (!layouts.has(text)) layouts.set(text, parseHeader(text, spec));
     if (layouts.size <= HEADERS_MAX) return layouts.get(text);
     throw new LogError(
-      `${file}:${number} exceeds the limit of ${formatCount(HEADERS_MAX, 'different line')} ` +
+      `${file}:${line} exceeds the limit of ${formatCount(HEADERS_MAX, 'different line')} ` +
         'without a number, such as headers; check that this is the right file',
     );
   };
@@ -123,7 +103,7 @@ const createHeaderFinder = (file: string, spec: TableSpec): HeaderFinder => {
 
 /** Starts a new section at each further header, whose columns may be in a different order. */
 const splitAtHeaders = (
-  lines: readonly Line[],
+  lines: readonly CsvRecord[],
   layout: CsvLayout,
   findHeader: HeaderFinder,
 ): Section[] => {
@@ -147,15 +127,15 @@ const splitAtHeaders = (
  */
 const parseSection = (file: string, { layout, lines }: Section): RowBatch => {
   const { header, separator } = layout;
-  const rows = lines.map(({ text, number }) => {
-    const fields = splitLine(text, separator);
+  const rows = splitRecords(lines, separator);
+  const locate = (index: number) => `${file}:${lines[index]?.line}`;
+  rows.forEach((fields, index) => {
     if (fields.length > header.length && fields.slice(header.length).join('').trim() !== '') {
       throw new LogError(
-        `${file}:${number} has ${pluralise(fields.length, 'value')} for ${pluralise(header.length, 'column')}; ` +
+        `${locate(index)} has ${pluralise(fields.length, 'value')} for ${pluralise(header.length, 'column')}; ` +
           `put values that contain “${separator}” in quotes`,
       );
     }
-    return fields;
   });
-  return { header, rows, locate: (index) => `${file}:${lines[index]?.number}` };
+  return { header, rows, locate };
 };

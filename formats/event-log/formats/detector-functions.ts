@@ -1,5 +1,5 @@
 /** Translates the detector functions of Oregon's and Utah's ATSPM to those that the measures use. */
-import { normaliseName } from '../../../protocol/csv-line.ts';
+import { normaliseName } from '../../csv/column-names.ts';
 import { PURPOSES, type Purpose } from '../detectors.ts';
 import { formatCell } from './cells.ts';
 

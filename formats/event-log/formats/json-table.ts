@@ -3,10 +3,11 @@
  * at any depth. They inherit the fields of the objects around them, because Utah's ATSPM groups its
  * events by location: `[{ "locationIdentifier": "7", "data": [ …events… ] }]`.
  */
+
+import { ROW_LENGTH_MAX } from '../../csv/records.ts';
 import { LogError } from '../log-error.ts';
 import { formatCount, formatDistinct } from '../message-text.ts';
 import { quote } from './cells.ts';
-import { ROW_LENGTH_MAX } from './csv-table.ts';
 import {
   createDepthError,
   createGapError,

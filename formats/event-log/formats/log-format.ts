@@ -1,12 +1,12 @@
 /** Detects the format of a file from its content. File extensions such as `.dat` are ambiguous. */
-import { describeWorkbook } from '../../../protocol/input-text.ts';
+import { decodeHead, describeWorkbook } from '../../../protocol/input-text.ts';
 import { LogError } from '../log-error.ts';
 import { readCsvTable } from './csv-table.ts';
 import { HEADER_BYTES_MAX, isEconolite, readEconoliteLog } from './econolite-log.ts';
 import { createTableLogReader } from './event-table.ts';
 import { isJournal, readJournalLog } from './journal-log.ts';
 import { isJson, readJsonTable } from './json-table.ts';
-import { decodeAscii, isText } from './latin1.ts';
+import { isText } from './latin1.ts';
 import type { LogReader, LogSource } from './log-source.ts';
 import { readMaxtimeTable } from './maxtime-table.ts';
 import { isParquet, readParquetTable } from './parquet-table.ts';
@@ -22,7 +22,7 @@ export interface Format<Reader> {
 /** Returns the format of a log. Throws `LogError` if the format is not supported. */
 export const detectLogFormat = async (source: LogSource): Promise<Format<LogReader>> => {
   const head = await readHead(source);
-  const text = decodeAscii(head);
+  const text = decodeHead(head);
   // Accept an empty file, because a power failure can leave one among hundreds of valid files.
   if (head.length === 0) return { name: 'an empty file', read: async function* () {} };
   if (isJournal(text)) return { name: 'a Greenwave journal', read: readJournalLog };
@@ -55,11 +55,7 @@ const readHead = async (source: LogSource): Promise<Uint8Array> => {
 
 const findTableFormat = (head: Uint8Array): Format<TableReader> | undefined => {
   if (isParquet(head)) return { name: 'Parquet', read: readParquetTable };
-  const text = decodeAscii(head);
+  const text = decodeHead(head);
   if (isJson(text)) return { name: 'JSON', read: readJsonTable };
-  // In UTF-16, one byte of a character such as “ or – can have the value of a control character.
-  const isUtf16 =
-    (head[0] ?? 0) + (head[1] ?? 0) === 0xff + 0xfe || head.subarray(0, 2).includes(0);
-  const start = isUtf16 ? text.slice(0, 4) : text;
-  return isText(start) ? { name: 'CSV', read: readCsvTable } : undefined;
+  return isText(text) ? { name: 'CSV', read: readCsvTable } : undefined;
 };

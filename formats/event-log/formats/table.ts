@@ -2,7 +2,7 @@
  * The common form of CSV, JSON, Parquet and XML tables, and the lookup of columns by name. Case,
  * spaces and punctuation are ignored, so `Event ID` matches `event_id`.
  */
-import { normaliseName } from '../../../protocol/csv-line.ts';
+import { normaliseName } from '../../csv/column-names.ts';
 import type { LogSource, Reporter } from './log-source.ts';
 
 /** The number of rows whose content determines the columns of a log. */

@@ -1,12 +1,16 @@
 /** Reads a text file in chunks or in lines, in time linear in its length. */
+
 import { EncodingError, InputDecoder } from '../../../protocol/input-text.ts';
+import { type CreateLineError, type LineBatch, LineSplitter } from '../../csv/lines.ts';
 import { LogError } from '../log-error.ts';
 import { formatCount } from '../message-text.ts';
 import { BATCH_LENGTH, type LogSource } from './log-source.ts';
 
 /** Yields the text of a file in chunks. The encoding is detected from the first bytes. */
-export async function* decodeText(source: LogSource): AsyncGenerator<string> {
-  const decoder = new InputDecoder();
+export async function* decodeText(
+  source: LogSource,
+  decoder = new InputDecoder(),
+): AsyncGenerator<string> {
   try {
     for await (const bytes of source.stream()) yield decoder.write(bytes);
     yield decoder.end();
@@ -16,17 +20,8 @@ export async function* decodeText(source: LogSource): AsyncGenerator<string> {
   }
 }
 
-/** Consecutive lines of a file, without their line breaks. */
-export interface LineBatch {
-  readonly lines: readonly string[];
-  /** The number of the first line, starting at 1. */
-  readonly first: number;
-  /** True for a last line without a line break, which may be truncated. It is a batch of its own. */
-  readonly isUnterminated: boolean;
-}
-
 /** A spreadsheet can end with all its 1,048,576 rows, empty. */
-const LINES_WITHOUT_ROW_MAX = 1_100_000;
+export const LINES_WITHOUT_ROW_MAX = 1_100_000;
 
 /** Throws `LogError` if too many lines without content follow the line `since`. */
 export const assertRowsContinue = (file: string, since: number, line: number): void => {
@@ -37,33 +32,28 @@ export const assertRowsContinue = (file: string, since: number, line: number): v
   );
 };
 
+export const lineErrorsOf =
+  ({ name }: LogSource): CreateLineError =>
+  (line, problem) =>
+    new LogError(`${name}:${line} ${problem}`);
+
 /** Yields the lines of a file. Throws `LogError` as soon as a line exceeds `lengthMax`. */
-export async function* readLines(source: LogSource, lengthMax: number): AsyncGenerator<LineBatch> {
-  let rest = '';
-  let first = 1;
+export async function* readLines(
+  source: LogSource,
+  lengthMax: number,
+  decoder?: InputDecoder,
+): AsyncGenerator<LineBatch> {
+  const splitter = new LineSplitter(lengthMax, lineErrorsOf(source));
   /** The last line of the last chunk that had content. */
   let lastFilled = 0;
-  let endsWithReturn = false;
-  for await (const decoded of decodeText(source)) {
-    // A CRLF may be split across two chunks.
-    const chunk: string = endsWithReturn && decoded.startsWith('\n') ? decoded.slice(1) : decoded;
-    endsWithReturn = chunk.endsWith('\r');
-    const lines = chunk.split(chunk.includes('\r') ? /\r\n|\n|\r/ : '\n');
-    lines[0] = rest + lines[0];
-    const tooLong = lines.findIndex((line) => line.length > lengthMax);
-    if (tooLong >= 0) {
-      throw new LogError(
-        `${source.name}:${first + tooLong} exceeds the limit of ${formatCount(lengthMax, 'character')} ` +
-          'for a line; check that this is the right file, and that it has line breaks',
-      );
-    }
-    rest = lines.pop() ?? '';
+  for await (const chunk of decodeText(source, decoder)) {
+    const { lines, first } = splitter.write(chunk);
     for (let k = 0; k < lines.length; k += BATCH_LENGTH) {
       yield { lines: lines.slice(k, k + BATCH_LENGTH), first: first + k, isUnterminated: false };
     }
-    first += lines.length;
-    if (/\S/.test(chunk)) lastFilled = first;
-    assertRowsContinue(source.name, lastFilled, first);
+    if (/\S/.test(chunk)) lastFilled = first + lines.length;
+    assertRowsContinue(source.name, lastFilled, first + lines.length);
   }
-  if (rest !== '') yield { lines: [rest], first, isUnterminated: true };
+  const last = splitter.end();
+  if (last.lines.length > 0) yield last;
 }

@@ -1,7 +1,9 @@
 /** Formats the detectors of an intersection as a CSV file for `greenwave measures --detectors`. */
+
 import type { Intersection, NumberedIntersection } from '../../../protocol/district/district.ts';
 import { numbersOf } from '../../../protocol/district/numbers.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
+import { formatCsv } from '../../csv/csv-text.ts';
 
 export const DETECTORS_HEADER = 'DeviceId,Phase,Function,Parameter\n';
 
@@ -45,9 +47,9 @@ export const formatDetectorRows = (
     return lanes.flatMap((lane) =>
       loops.flatMap(([purpose, channels]) => {
         const channel = channels?.get(lane);
-        return channel === undefined ? [] : [[numbers?.device, phase, purpose, channel].join(',')];
+        return channel === undefined ? [] : [[numbers?.device, phase, purpose, channel]];
       }),
     );
   });
-  return rows.map((row) => `${row}\n`).join('');
+  return formatCsv(rows);
 };

@@ -4,10 +4,13 @@
  */
 import { sumOf } from '../../../protocol/arithmetic.ts';
 import { groupBy } from '../../../protocol/collections.ts';
-import { averageDays, type CountedHour } from './counted-hours.ts';
+import type { CountedHour } from './counted-hours.ts';
+
+/** What the choice needs of an hour. The hours of a year would take gigabytes with their counts. */
+export type HourTotal = Pick<CountedHour, 'node' | 'minute' | 'days' | 'total'>;
 
 /** One hour for each of some nodes, all at the same time of day. */
-type Candidate = readonly CountedHour[];
+type Candidate = readonly HourTotal[];
 
 export interface BusiestHour {
   /** Empty if no hour was counted. */
@@ -19,19 +22,19 @@ export interface BusiestHour {
 export const sumTotals = (hours: Candidate): number => sumOf(hours.map(({ total }) => total));
 
 /** If no single day covers the most nodes, each contributes its busiest day at the same time of day. */
-export const selectBusiestDay = (hours: readonly CountedHour[]): BusiestHour => {
+export const selectBusiestDay = (hours: readonly HourTotal[]): BusiestHour => {
   const sameDay = selectBusiest(hours, ({ days, minute }) => `${days[0]?.date} ${minute}`);
   const anyDay = selectBusiest(hours, ({ minute }) => `${minute}`);
   return anyDay.peak.length > sameDay.peak.length ? anyDay : sameDay;
 };
 
-export const selectBusiestMean = (hours: readonly CountedHour[]): BusiestHour =>
-  selectBusiest(averageDays(hours), ({ minute }) => `${minute}`);
+export const selectBusiestMean = (means: readonly HourTotal[]): BusiestHour =>
+  selectBusiest(means, ({ minute }) => `${minute}`);
 
 /** Hours with the same key form a candidate, to which each node contributes its busiest. */
 const selectBusiest = (
-  hours: readonly CountedHour[],
-  keyOf: (hour: CountedHour) => string,
+  hours: readonly HourTotal[],
+  keyOf: (hour: HourTotal) => string,
 ): BusiestHour => {
   const candidates = [...groupBy(hours, keyOf).values()].map((same) =>
     [...groupBy(same, ({ node }) => node).values()].map((own) =>

@@ -74,7 +74,9 @@ export const createDateReader = (dates: Iterable<string>): DateReader => {
   };
   const known = new Map<string, CountDay>();
   return (date) => {
-    const day = known.get(date) ?? read(date);
+    const found = known.get(date);
+    if (found) return found;
+    const day = read(date);
     // The first spelling of a day stands for all others.
     const same = known.get(day.iso ?? date) ?? day;
     known.set(date, same).set(day.iso ?? date, same);

@@ -7,7 +7,7 @@ import { groupBy } from '../../../protocol/collections.ts';
 import { formatList } from '../../../protocol/list-text.ts';
 import type { Warn } from '../utdf/cells.ts';
 import type { CountDay } from './count-dates.ts';
-import type { CountRow } from './volume-file.ts';
+import type { CountRow } from './count-rows.ts';
 
 /** A row of one of the volume files. */
 export interface CountInterval extends Omit<CountRow, 'date'> {
@@ -26,21 +26,23 @@ export interface CountedHour extends Pick<CountRow, 'node' | 'minute' | 'counts'
 
 /** `rows` are those of one node. */
 export const listCountedHours = (rows: readonly CountInterval[], warn: Warn): CountedHour[] => {
-  const used = [
-    ...new Set(rows.flatMap(({ counts }) => [...counts.keys()].filter((key) => counts.get(key)))),
-  ];
+  const used = new Set<string>();
+  for (const { counts } of rows) for (const [key, count] of counts) if (count > 0) used.add(key);
   const intervals = new Map<string, CountInterval>();
-  const unusable: (CountInterval & { readonly cause: string })[] = [];
+  let example: (CountInterval & { readonly cause: string }) | undefined;
   for (const [start, same] of groupBy(rows, ({ day, minute }) => `${day.date} ${minute}`)) {
     const merged = mergeRows(same);
-    const missing = used.filter((key) => !merged?.counts.has(key)).map((key) => key.toUpperCase());
-    const cause = merged
-      ? `no row with that DATE and TIME has ${formatList(missing)}`
-      : 'another row with that DATE and TIME differs';
+    const missing = [...used]
+      .filter((key) => !merged?.counts.has(key))
+      .map((key) => key.toUpperCase());
     if (merged && missing.length === 0) intervals.set(start, merged);
-    else unusable.push(...same.map((row) => ({ ...row, cause })));
+    else if (same[0] && !example) {
+      const cause = merged
+        ? `no row with that DATE and TIME has ${formatList(missing)}`
+        : 'another row with that DATE and TIME differs';
+      example = { ...same[0], cause };
+    }
   }
-  const [example] = unusable;
   if (example) {
     warn({
       place: example.node,
@@ -72,6 +74,7 @@ export const listCountedHours = (rows: readonly CountInterval[], warn: Warn): Co
 /** Rows for one interval may each have some of the movements. Returns undefined if they disagree. */
 const mergeRows = (rows: readonly CountInterval[]): CountInterval | undefined => {
   const [first] = rows;
+  if (rows.length === 1) return first;
   const counts = new Map(rows.flatMap((row) => [...row.counts]));
   const agrees = (row: CountInterval) =>
     row.lengthMinutes === first?.lengthMinutes &&
@@ -81,8 +84,8 @@ const mergeRows = (rows: readonly CountInterval[]): CountInterval | undefined =>
 
 const addCounts = (parts: readonly CountRow['counts'][]): Map<string, number> => {
   const sums = new Map<string, number>();
-  for (const [key, count] of parts.flatMap((part) => [...part]))
-    sums.set(key, (sums.get(key) ?? 0) + count);
+  for (const part of parts)
+    for (const [key, count] of part) sums.set(key, (sums.get(key) ?? 0) + count);
   return sums;
 };
 

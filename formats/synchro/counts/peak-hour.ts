@@ -3,7 +3,6 @@
  * Coordinated signals run one plan, so all nodes get the same hour. A warning names every count
  * that the choice of signals or of the hour leaves unused, and every volume of the UTDF file that remains.
  */
-import { groupBy } from '../../../protocol/collections.ts';
 import { formatList } from '../../../protocol/list-text.ts';
 import { pluralise } from '../../../runtime/pluralise.ts';
 import type { Warn } from '../utdf/cells.ts';
@@ -16,9 +15,10 @@ import {
   selectBusiestMean,
   sumTotals,
 } from './busiest-hour.ts';
-import { type CountDay, chooseDays, createDateReader, namesWeekdays } from './count-dates.ts';
-import { type CountedHour, type CountInterval, listCountedHours } from './counted-hours.ts';
-import { omitRecounted, selectTypicalHours } from './typical-hours.ts';
+import { type CountDay, chooseDays, createDateReader, type DateReader } from './count-dates.ts';
+import type { CountStart } from './count-rows.ts';
+import type { CountedHour } from './counted-hours.ts';
+import { readNodeCounts } from './node-counts.ts';
 import type { VolumeFile } from './volume-file.ts';
 
 /** A part of the day, in minutes after midnight. */
@@ -92,31 +92,27 @@ export const applyPeakHour = (
 ): { tables: Tables; peakHour: PeakHour; unmatchedCounts: UnmatchedCount[] } => {
   const isBusiest = choices?.join().toLowerCase() === 'busiest';
   const days = isBusiest ? undefined : choices;
-  const readDate = createDateReader(files.flatMap(({ rows }) => rows.map(({ date }) => date)));
-  const rows = files.flatMap(({ name: file, rows: all, intervalMinutes: lengthMinutes }) =>
-    all
-      .filter(({ node }) => nodes.includes(node))
-      .map((row) => ({ ...row, day: readDate(row.date), file, lengthMinutes })),
-  );
-  const counted = sortDays(rows.map(({ day }) => day));
-  const chosen = days && rows.length > 0 ? chooseDays(counted, days, readDate) : new Set(counted);
-  const byNode = groupBy(
-    rows.filter(({ day }) => chosen.has(day)),
-    ({ node }) => node,
-  );
+  const readDate = createDateReader(files.flatMap(({ rows }) => rows.dates));
+  const counted = sortDays(files.flatMap((file) => listDays(file, { nodes, readDate })));
+  const chosen =
+    days && counted.length > 0 ? chooseDays(counted, days, readDate) : new Set(counted);
   const gaps: string[] = [];
   const warnOfGap: Warn = (warning) => {
     gaps.push(`at node ${warning.place}, ${warning.message}`);
     warn(warning);
   };
-  const hours = nodes
-    .flatMap((node) => listCountedHours(byNode.get(node) ?? [], warnOfGap))
-    .filter(
-      ({ minute }) => !period || (minute >= period.fromMinute && minute + 60 <= period.untilMinute),
-    );
-  const { peak, busier } = isBusiest
-    ? selectBusiestDay(hours)
-    : selectBusiestMean(selectHours(hours, days));
+  const isInPeriod = (start: number) =>
+    !period || (start >= period.fromMinute && start + 60 <= period.untilMinute);
+  const selection = { files, readDate, chosen, isInPeriod };
+  const byNode = new Map(
+    nodes.map((node) => [
+      node,
+      readNodeCounts(node, { ...selection, choices: isBusiest ? 'busiest' : days }, warnOfGap),
+    ]),
+  );
+  const candidates = [...byNode.values()].flatMap((one) => one.candidates);
+  const { peak: totals, busier } = (isBusiest ? selectBusiestDay : selectBusiestMean)(candidates);
+  const peak = totals.flatMap((hour) => byNode.get(hour.node)?.expand(hour) ?? []);
   const minute = peak[0]?.minute;
   if (minute === undefined) {
     throw new SynchroError(
@@ -124,7 +120,7 @@ export const applyPeakHour = (
     );
   }
   warnOfBusierHour({ peak, busier }, warn);
-  warnOfUnusedDays(rows, { peak, chosen }, warn);
+  warnOfUnusedDays({ files, nodes }, { peak, chosen, readDate }, warn);
   warnOfUnusedNodes({ files, nodes }, warn);
   const lanes = new Map(tables.lanes);
   for (const node of nodes) {
@@ -137,10 +133,8 @@ export const applyPeakHour = (
       continue;
     }
     lanes.set(node, substituteCounts(tables, hour, report));
-    const own = sortDays((byNode.get(node) ?? []).map(({ day }) => day));
-    const complete = hours.flatMap((one) =>
-      one.node === node && one.minute === minute ? one.days : [],
-    );
+    const own = sortDays([...(byNode.get(node)?.days ?? [])]);
+    const complete = byNode.get(node)?.completeDays.get(minute) ?? [];
     const lacking = own.filter((day) => !complete.includes(day)).map(({ label }) => label);
     if (days && lacking.length > 0)
       report(
@@ -167,10 +161,22 @@ export const applyPeakHour = (
   return { tables: { ...tables, lanes }, peakHour, unmatchedCounts };
 };
 
-/** A date that the user names is used even if its node was counted again later. */
-const selectHours = (hours: readonly CountedHour[], days: CountChoice['days']) => {
-  if (!days) return selectTypicalHours(hours);
-  return days.every(namesWeekdays) ? omitRecounted(hours) : hours;
+interface DayFilter {
+  readonly nodes: readonly string[];
+  readonly readDate: DateReader;
+}
+
+/** Returns the days on which a file has rows of these nodes that pass a test. */
+const listDays = (
+  { rows }: VolumeFile,
+  { nodes, readDate }: DayFilter,
+  test: (start: CountStart) => boolean = () => true,
+): CountDay[] => {
+  const chosen = new Set(nodes);
+  const dates = new Set<string>();
+  for (const start of rows.starts())
+    if (chosen.has(start.node) && test(start)) dates.add(start.date);
+  return [...dates].map(readDate);
 };
 
 const sortDays = (days: readonly CountDay[]): CountDay[] =>
@@ -178,7 +184,7 @@ const sortDays = (days: readonly CountDay[]): CountDay[] =>
 
 const warnOfUnusedNodes = ({ files, nodes }: Counts, warn: Warn): void => {
   for (const { name, rows } of files) {
-    const unused = [...new Set(rows.map(({ node }) => node))].filter((one) => !nodes.includes(one));
+    const unused = rows.nodes.filter((one) => !nodes.includes(one));
     if (unused.length === 0) continue;
     warn({
       place: name,
@@ -203,23 +209,28 @@ const warnOfBusierHour = ({ peak, busier }: BusiestHour, warn: Warn): void => {
 
 /** The days that the user excluded are named only if their file has no effect at all. */
 const warnOfUnusedDays = (
-  rows: readonly CountInterval[],
-  { peak, chosen }: Pick<BusiestHour, 'peak'> & { chosen: ReadonlySet<CountDay> },
+  { files, nodes }: Counts,
+  {
+    peak,
+    chosen,
+    readDate,
+  }: Pick<BusiestHour, 'peak'> & Pick<DayFilter, 'readDate'> & { chosen: ReadonlySet<CountDay> },
   warn: Warn,
 ): void => {
   const hours = new Map(peak.map((hour) => [hour.node, hour]));
-  const isUsed = ({ node, day, minute }: CountInterval) => {
+  const isUsed = ({ node, date, minute }: CountStart) => {
     const hour = hours.get(node);
-    return hour?.days.includes(day) && minute >= hour.minute && minute < hour.minute + 60;
+    if (!hour || minute < hour.minute || minute >= hour.minute + 60) return false;
+    return hour.days.includes(readDate(date));
   };
-  for (const [file, own] of groupBy(rows, (row) => row.file)) {
-    const used = new Set(own.filter(isUsed).map(({ day }) => day));
-    const labels = sortDays(own.map(({ day }) => day))
+  for (const file of files) {
+    const used = new Set(listDays(file, { nodes, readDate }, isUsed));
+    const labels = sortDays(listDays(file, { nodes, readDate }))
       .filter((day) => !used.has(day) && (chosen.has(day) || used.size === 0))
       .map(({ label }) => label);
     if (labels.length === 0) continue;
     warn({
-      place: file,
+      place: file.name,
       message: `the counts of ${formatList(labels)} are not used for the peak hour`,
     });
   }

@@ -1,52 +1,53 @@
 /** Parses a UTDF volume file: turning movement counts under the header `DATE,TIME,INTID,NBL,…`. */
-import { normaliseName, splitLine } from '../../../protocol/csv-line.ts';
+import { groupBy } from '../../../protocol/collections.ts';
 import { formatList } from '../../../protocol/list-text.ts';
+import { normaliseName } from '../../csv/column-names.ts';
+import {
+  type CsvRecord,
+  readRecords,
+  SEPARATORS,
+  splitRecord,
+  splitRecords,
+} from '../../csv/records.ts';
 import type { Warning } from '../../import/imported-district.ts';
 import { createRefusal, type Defect, describeOtherDefects } from '../utdf/defects.ts';
 import { isAmbiguousCount, VOLUMES } from '../utdf/lanes.ts';
 import { MOVEMENT_COLUMN } from '../utdf/movements.ts';
-import { parseNumber, SynchroError } from '../utdf/tables.ts';
+import { createLineError, parseNumber, SynchroError } from '../utdf/tables.ts';
 import { describeUnreadColumns, nameColumn, UNKNOWN_MOVEMENT } from '../utdf/unread-columns.ts';
-
-/** The counts of one node in one interval. */
-export interface CountRow {
-  readonly line: number;
-  readonly node: string;
-  /** As the file spells it. */
-  readonly date: string;
-  /** The start of the interval, in minutes after midnight. */
-  readonly minute: number;
-  /** The vehicles of each counted movement, keyed by column, such as `nbl`. */
-  readonly counts: ReadonlyMap<string, number>;
-}
+import { CountRows, NOT_COUNTED } from './count-rows.ts';
 
 export interface VolumeFile {
   /** Names the file in warnings. */
   readonly name: string;
   readonly intervalMinutes: number;
-  readonly rows: readonly CountRow[];
+  readonly rows: CountRows;
   /** The columns that are not read, and the defects at nodes that were not asked for. */
   readonly warnings: readonly Warning[];
 }
 
-const SEPARATORS = [',', ';', '\t', '|'];
 const KEY_COLUMNS = ['date', 'time', 'intid'];
 const TABLE_TITLE = /^"?\[.*\]/;
-const NOT_COUNTED = /^(\*|-|–|n\/?a)?$/i;
+const EMPTY_COUNT = /^(\*|-|–|n\/?a)?$/i;
+/** Further defects are not collected. A message lists only the first few. */
+const DEFECTS_MAX = 10_000;
 
 /** Spreadsheets keep leading zeros by writing `="0015"` or `'0015`. */
-const readFields = (line: string, separator: string): string[] =>
-  splitLine(line, separator).map((field) => field.trim().replace(/^=?["']|["']$/g, ''));
+const cleanField = (field = ''): string => field.trim().replace(/^=?["']|["']$/g, '');
 
-const parseHeader = (line: string) => {
+const parseHeader = (text: string) => {
   // Most lines are rows, and need not be split in every way.
-  if (!/time/i.test(line)) return undefined;
+  if (!/time/i.test(text) || !/date/i.test(text)) return undefined;
   for (const separator of SEPARATORS) {
-    const headings = readFields(line, separator);
+    const headings = splitRecord(text, separator).map(cleanField);
     const columns = headings.map(normaliseName);
+    if (!KEY_COLUMNS.every((key) => columns.includes(key))) continue;
     const movements = columns.filter((key) => MOVEMENT_COLUMN.test(key));
-    if (KEY_COLUMNS.every((key) => columns.includes(key)))
-      return { separator, columns, headings, movements };
+    /** The index of each column that is read. */
+    const indexes = new Map(
+      [...KEY_COLUMNS, ...movements].map((key) => [key, columns.indexOf(key)]),
+    );
+    return { separator, headings, movements, indexes, read: new Set(indexes.values()) };
   }
   return undefined;
 };
@@ -65,7 +66,64 @@ const assertMovements = (header: Header | undefined): void => {
     throw new SynchroError(`the header has ${repeated.toUpperCase()} twice; remove one column`);
 };
 
-export const isVolumeFile = (head: string): boolean => head.split(/[\r\n]+/).some(parseHeader);
+export const isVolumeFile = (head: string): boolean =>
+  (head.match(/^.*date.*$/gim) ?? []).some(parseHeader);
+
+/** Yields the fields of each record below a header, and the title above the first header. */
+function* readRows(text: string) {
+  let header: Header | undefined;
+  let title = '';
+  let hasHeader = false;
+  const findHeader = ({ text: content }: CsvRecord): Header | undefined => {
+    // Joined files may differ in their columns, and in a combined UTDF file other tables follow.
+    const startsTable = TABLE_TITLE.test(content);
+    const next = parseHeader(content);
+    if (next) assertMovements(next);
+    header = startsTable ? undefined : (next ?? header);
+    hasHeader ||= next !== undefined;
+    if (!hasHeader) title = startsTable ? '' : `${title} ${content}`;
+    return header;
+  };
+  for (const batch of readRecords(text, createLineError)) {
+    for (const [own, records] of groupBy(batch, findHeader)) {
+      if (!own) continue;
+      const rows = splitRecords(records, own.separator);
+      for (const [k, { line }] of records.entries())
+        yield { header: own, title, line, fields: rows[k] ?? [] };
+    }
+  }
+  if (!hasHeader) assertMovements(undefined);
+}
+
+/** Returns undefined for a total, a note or a repeated header. A damaged cell is read as NaN. */
+const parseRow = (fields: readonly string[], { separator, indexes, movements }: Header) => {
+  const cell = (key: string) => cleanField(fields[indexes.get(key) ?? -1]);
+  const [date, time, intid] = [cell('date'), cell('time'), cell('intid')];
+  if (!/\d/.test(date + time) || !(time + intid)) return undefined;
+  const problems: string[] = [];
+  const reject = (key: string, expected: string): number => {
+    problems.push(`${key.toUpperCase()} “${cell(key).slice(0, 40)}” instead of ${expected}`);
+    return Number.NaN;
+  };
+  const readInteger = (key: string, text: string, max: number) => {
+    const value = parseNumber(text, separator) ?? -1;
+    if (isAmbiguousCount(text, value))
+      return reject(key, 'an integer without a thousands separator');
+    return Number.isInteger(value) && value >= 0 && value <= max
+      ? value
+      : reject(key, `an integer from 0 to ${max}`);
+  };
+  const id = readInteger('intid', intid, 999_999_999);
+  if (date === '') reject('date', 'a date');
+  const minute =
+    parseTimeOfDay(`${parseNumber(time, separator) ?? time}`) ??
+    reject('time', 'a time such as 0715 or 7:15');
+  const counts = movements.map((key) => {
+    const text = cell(key);
+    return EMPTY_COUNT.test(text) ? NOT_COUNTED : readInteger(key, text, VOLUMES.max);
+  });
+  return { id, intid, date, minute, counts, problems };
+};
 
 /**
  * Throws `SynchroError` with the line numbers if cells are damaged. If `nodes` is given, a damaged
@@ -76,63 +134,33 @@ export const parseVolumeFile = (
   nodes?: readonly string[],
   name = 'the volume file',
 ): VolumeFile => {
-  const lines = text.split(/\r\n|\n|\r/);
-  const headers = lines.map(parseHeader);
-  const index = headers.findIndex(Boolean);
-  for (const one of index < 0 ? [undefined] : headers.filter(Boolean)) assertMovements(one);
-  let header: Header | undefined;
+  const needed = nodes && new Set(nodes);
   const unread = new Set<string>();
   const blocking: Defect[] = [];
   const others: Defect[] = [];
-  const rows = lines.flatMap((content, k): CountRow | [] => {
-    // Joined files may differ in their columns, and in a combined UTDF file other tables follow.
-    header = TABLE_TITLE.test(content) ? undefined : (headers[k] ?? header);
-    if (!header) return [];
-    const { separator, columns, headings, movements } = header;
-    const isRead = (at: number) =>
-      [...KEY_COLUMNS, ...movements].some((key) => columns.indexOf(key) === at);
-    const fields = readFields(content, separator);
-    const cell = (key: string) => fields[columns.indexOf(key)] ?? '';
-    // Totals and repeated headers have no date or time, and notes have no time or node.
-    if (!/\d/.test(cell('date') + cell('time')) || !(cell('time') + cell('intid'))) return [];
-    const problems: string[] = [];
-    const reject = (key: string, expected: string): number => {
-      problems.push(
-        `line ${k + 1} has ${key.toUpperCase()} “${cell(key).slice(0, 40)}” instead of ${expected}`,
-      );
-      return Number.NaN;
-    };
-    const readInteger = (key: string, max: number) => {
-      const value = parseNumber(cell(key), separator) ?? -1;
-      if (isAmbiguousCount(cell(key), value))
-        return reject(key, 'an integer without a thousands separator');
-      return Number.isInteger(value) && value >= 0 && value <= max
-        ? value
-        : reject(key, `an integer from 0 to ${max}`);
-    };
-    const counted = movements.filter((key) => !NOT_COUNTED.test(cell(key)));
-    const id = readInteger('intid', 999_999_999);
-    if (cell('date') === '') reject('date', 'a date');
-    const row = {
-      line: k + 1,
-      node: `${id}`,
-      date: cell('date'),
-      minute:
-        parseTimeOfDay(`${parseNumber(cell('time'), separator) ?? cell('time')}`) ??
-        reject('time', 'a time such as 0715 or 7:15'),
-      counts: new Map(counted.map((key) => [key, readInteger(key, VOLUMES.max)])),
-    };
+  const rows = new CountRows();
+  let title = '';
+  for (const { header, line, fields, title: above } of readRows(text)) {
+    title = above;
+    const row = parseRow(fields, header);
+    if (!row) continue;
+    const { id, intid, date, minute, counts, problems } = row;
+    const node = `${id}`;
     // A row without a valid node number may belong to any node.
-    const isNeeded = Number.isNaN(id) || (nodes?.includes(row.node) ?? true);
-    for (const message of problems) {
-      if (isNeeded) blocking.push({ node: cell('intid'), message });
-      else others.push({ node: row.node, message: `in ${name}, ${message}` });
+    const isNeeded = Number.isNaN(id) || (needed?.has(node) ?? true);
+    for (const problem of problems) {
+      const message = `line ${line} has ${problem}`;
+      if (isNeeded) blocking.push({ node: intid, message });
+      else if (others.length < DEFECTS_MAX)
+        others.push({ node, message: `in ${name}, ${message}` });
     }
-    for (const [at, field] of fields.entries())
-      if (isNeeded && !isRead(at) && parseNumber(field, separator))
-        unread.add(nameColumn(headings, at));
-    return problems.length > 0 ? [] : row;
-  });
+    fields.forEach((field, at) => {
+      if (isNeeded && !header.read.has(at) && parseNumber(cleanField(field), header.separator))
+        unread.add(nameColumn(header.headings, at));
+    });
+    if (problems.length === 0) rows.add({ line, node, date, minute }, header.movements, counts);
+    if (blocking.length >= DEFECTS_MAX) break;
+  }
   const warnings = [
     ...(unread.size > 0 ? [describeUnreadColumns(name, [...unread], UNKNOWN_MOVEMENT)] : []),
     ...describeOtherDefects(others),
@@ -142,15 +170,8 @@ export const parseVolumeFile = (
       blocking,
       warnings.map(({ message }) => message),
     );
-  if (rows.length === 0) throw new SynchroError('the file has no counts below its header');
-  const above = lines.slice(0, index);
-  const title = above.slice(above.findLastIndex((line) => TABLE_TITLE.test(line)) + 1).join(' ');
-  return {
-    name,
-    rows,
-    warnings,
-    intervalMinutes: findIntervalMinutes(title, rows),
-  };
+  if (rows.nodes.length === 0) throw new SynchroError('the file has no counts below its header');
+  return { name, rows, warnings, intervalMinutes: findIntervalMinutes(title, rows) };
 };
 
 /** Parses `715`, `07:15` or `7:15:00 AM` into minutes after midnight. */
@@ -163,16 +184,14 @@ export const parseTimeOfDay = (text: string): number | undefined => {
 };
 
 /** The title states the interval, as in `15 Minute Counts`. Without one, the times do. */
-const findIntervalMinutes = (title: string, rows: readonly CountRow[]): number => {
-  const sorted = rows.toSorted(
-    (a, b) =>
-      Number(a.node) - Number(b.node) || a.date.localeCompare(b.date) || a.minute - b.minute,
-  );
-  const step = sorted.reduce((shortest, { node, date, minute }, k) => {
-    const last = sorted[k - 1];
-    const follows = last?.node === node && last.date === date && last.minute < minute;
-    return follows ? Math.min(shortest, minute - last.minute) : shortest;
-  }, Number.POSITIVE_INFINITY);
+const findIntervalMinutes = (title: string, rows: CountRows): number => {
+  let step = Number.POSITIVE_INFINITY;
+  for (const node of rows.nodes) {
+    for (const day of groupBy(rows.listStarts(node), ({ date }) => date).values()) {
+      const minutes = [...new Set(day.map(({ minute }) => minute))].sort((a, b) => a - b);
+      step = Math.min(step, ...minutes.slice(1).map((minute, k) => minute - (minutes[k] ?? 0)));
+    }
+  }
   const minutes = Number(/(\d+)[\s-]*min/i.exec(title)?.[1] ?? step);
   if (minutes > step) {
     throw new SynchroError(

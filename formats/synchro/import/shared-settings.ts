@@ -2,9 +2,10 @@
  * Decides the settings that all plans of a district share, although each Synchro plan has its own:
  * the control mode, recalls, passage times and streets. Says what runs wherever a plan loses its own.
  */
-import { normaliseName } from '../../../protocol/csv-line.ts';
+
 import type { Control, Group } from '../../../protocol/district/district.ts';
 import { formatList } from '../../../protocol/list-text.ts';
+import { normaliseName } from '../../csv/column-names.ts';
 import { type Controller, isActuated } from '../utdf/controller.ts';
 import { type Phase, RECALL } from '../utdf/phases.ts';
 import type { Tables } from '../utdf/tables.ts';

@@ -3,7 +3,7 @@
  * empty or hold text such as `#REF!`. No such cell is replaced by a default in silence: the reader
  * rejects the file or reports a warning, and names the node, the column and the record.
  */
-import { normaliseName } from '../../../protocol/csv-line.ts';
+import { normaliseName } from '../../csv/column-names.ts';
 import type { Warning } from '../../import/imported-district.ts';
 import type { Records } from './records.ts';
 import { SynchroError, type Tables } from './tables.ts';

@@ -3,8 +3,11 @@
  * parser also accepts files saved by spreadsheets: any separator, decimal commas, titles, empty
  * lines and any letter case.
  */
+
 import { appendTo } from '../../../protocol/collections.ts';
-import { normaliseName, splitLine } from '../../../protocol/csv-line.ts';
+import { normaliseName } from '../../csv/column-names.ts';
+import type { CreateLineError } from '../../csv/lines.ts';
+import { type CsvRecord, readRecords, splitRecords } from '../../csv/records.ts';
 import { withDestinations } from './derived-destinations.ts';
 import type { Records, Row } from './records.ts';
 
@@ -13,9 +16,14 @@ export class SynchroError extends Error {
   override readonly name = 'SynchroError';
 }
 
+export const createLineError: CreateLineError = (line, problem) =>
+  new SynchroError(`line ${line} ${problem}`);
+
 interface RowLocation {
   /** The index of the line, from 0. */
   readonly line: number;
+  /** More than one if a cell has line breaks. */
+  readonly lineCount: number;
   readonly columns: readonly string[];
   /** The headings of the columns as the file spells them. */
   readonly headings: readonly string[];
@@ -75,8 +83,7 @@ export const readTables = (text: string, requestedPlan?: string): Tables => {
   const separator = SEPARATOR.exec(text)?.[1] ?? ',';
   const tables = new Map<string, Table>();
   let table: Table | undefined;
-  for (const [index, line] of text.split(/\r\n|\n|\r/).entries()) {
-    const fields = splitLine(line, separator).map((field) => field.trim());
+  for (const { record, fields } of readRows(text, separator)) {
     const [first = ''] = fields;
     const title = /^\[(.*)\]$/.exec(first)?.[1];
     if (title !== undefined) {
@@ -84,7 +91,7 @@ export const readTables = (text: string, requestedPlan?: string): Tables => {
       table = tables.get(normaliseName(title)) ?? new Table();
       table.startSection();
       tables.set(normaliseName(title), table);
-    } else if (first !== '') table?.add(fields, separator, index);
+    } else if (first !== '') table?.add(fields, separator, record);
   }
   const missing = REQUIRED_TABLES.filter((name) => !tables.has(name));
   if (missing.length > 0) {
@@ -103,6 +110,14 @@ export const readTables = (text: string, requestedPlan?: string): Tables => {
   }
   return selectPlan(tables, { plans, plan, separator });
 };
+
+function* readRows(text: string, separator: string) {
+  for (const records of readRecords(text, createLineError)) {
+    const rows = splitRecords(records, separator);
+    for (const [k, record] of records.entries())
+      yield { record, fields: (rows[k] ?? []).map((field) => field.trim().replaceAll('\n', ' ')) };
+  }
+}
 
 const selectPlan = (
   tables: ReadonlyMap<string, Table>,
@@ -159,7 +174,7 @@ class Table {
     this.#columns = undefined;
   }
 
-  add(fields: readonly string[], separator: string, line: number): void {
+  add(fields: readonly string[], separator: string, { text, line }: CsvRecord): void {
     if (!this.#columns) {
       const names = fields.map(normaliseName);
       if (names[0] === 'recordname' || names[0] === 'intid') this.#columns = names;
@@ -183,7 +198,14 @@ class Table {
       const isId = column === 'intid' || (hasIds && column !== 'planid');
       row.set(column, isId ? `${parseNumber(value, separator) ?? value}` : value);
     });
-    this.locations.set(row, { line, columns, headings: this.#headings, dropped });
+    const lineCount = text.includes('\n') ? text.split('\n').length : 1;
+    this.locations.set(row, {
+      line: line - 1,
+      lineCount,
+      columns,
+      headings: this.#headings,
+      dropped,
+    });
     const node = row.get('intid') ?? '';
     // A note below a table belongs to no node.
     if (node === '' && row.size <= 1 && this.#columns.includes('intid')) return;

@@ -1,11 +1,10 @@
 /** Chooses the reader of a file by its kind, and names the kinds that cannot be opened. */
 import {
-  decodeHead,
   FILE_KIND_NAMES,
   type FileKind,
   recogniseFile,
 } from '../../../formats/file-kinds/file-kinds.ts';
-import { describeWorkbook } from '../../../protocol/input-text.ts';
+import { decodeHead, describeWorkbook } from '../../../protocol/input-text.ts';
 
 export interface FileFormat {
   /** Event logs have many formats, so any file that is not recognised is tried as one. */
@@ -58,7 +57,7 @@ export const detectFileFormat = (name: string, head: Uint8Array): FileFormat => 
     case 'workbook':
       return unsupported(describeWorkbook(head) ?? FILE_KIND_NAMES.workbook);
     case undefined:
-      return chooseReader(name, decodeHead(head));
+      return chooseReader(name, decodeHead(head).trimStart());
     default:
       return unsupported([FILE_KIND_NAMES[kind], REMEDIES[kind] ?? []].flat().join('; '));
   }

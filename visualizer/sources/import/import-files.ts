@@ -12,6 +12,7 @@ import { NetworkError, readSumoNetwork } from '../../../formats/sumo/network/sum
 import { importFileTables } from '../../../formats/synchro/import/import-utdf.ts';
 import { listTimingPlans } from '../../../formats/synchro/import/timing-plans.ts';
 import { readTables, SynchroError } from '../../../formats/synchro/utdf/tables.ts';
+import { decodeUtdf } from '../../../formats/synchro/utdf/utdf-decoding.ts';
 import { formatProblemPath, type Problem } from '../../../protocol/assert.ts';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
 import { JSON_BYTES_MAX } from '../../../protocol/district/file-limits.ts';
@@ -19,7 +20,7 @@ import type { District } from '../../../protocol/district/resolved-district.ts';
 import { markUnreviewed } from '../../../protocol/district/review-mark.ts';
 import { findTimeZoneWarnings } from '../../../protocol/district/time-zone.ts';
 import { findTimingWarnings } from '../../../protocol/district/timing-warnings.ts';
-import { decodeText, EncodingError, InputDecoder } from '../../../protocol/input-text.ts';
+import { EncodingError, InputDecoder } from '../../../protocol/input-text.ts';
 import { type ParsedFile, parseBytes } from '../../../runtime/files/json-text.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { FILE_BYTES_MAX, readFileBytes, readFileHead, streamFileBytes } from '../file-bytes.ts';
@@ -110,7 +111,8 @@ const importSumoFile = (file: File): Promise<Draft> =>
 
 /** Each of `planFiles` adds its timing plans to the streets of `file`. */
 const importSynchroFiles = async (file: File, planFiles: readonly File[]): Promise<Draft> => {
-  const readText = async (one: File) => decodeText(await readFileBytes(one, SYNCHRO_BYTES_MAX));
+  const readText = async (one: File) =>
+    (await decodeUtdf(streamFileBytes(one, SYNCHRO_BYTES_MAX))).text;
   const read = (one: File) => withFileName(one, async () => readTables(await readText(one)));
   const name = toDistrictName(file.name);
   const tables = await read(file);

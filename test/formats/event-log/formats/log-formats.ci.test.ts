@@ -259,8 +259,8 @@ describe('an unreadable file is rejected with the location, the cause and a reme
       /corrupt compressed data; copy the file again$/,
     ],
     [
-      'Latin-1 text',
-      Buffer.from(CSV.replace('12', 'Stra\xdfe'), 'latin1'),
+      'UTF-8 that continues in Latin-1',
+      Buffer.concat([Buffer.from(`Süd\n${CSV}${'\n'.repeat(70_000)}`), Buffer.of(0xdf, 0x65)]),
       /^log: the file is not encoded in UTF-8: .* Save it as UTF-8$/,
     ],
   ])('%s', async (_, content, message) => {

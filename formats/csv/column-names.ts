@@ -1,0 +1,5 @@
+/** Compares the names of columns and rows, as spreadsheets, databases and people spell them. */
+
+/** Converts a name to lower case, and removes everything except letters and digits. */
+export const normaliseName = (name: string): string =>
+  name.toLowerCase().replace(/[^\p{L}\p{N}]/gu, '');

@@ -1,0 +1,86 @@
+/**
+ * Reads CSV records. Papa Parse splits them into fields. They are delimited before that, because the
+ * readers find the separator in the text of a header, which can follow a title and can change.
+ */
+import Papa from 'papaparse';
+import { type CreateLineError, type LineBatch, LineSplitter } from './lines.ts';
+
+export const SEPARATORS = [',', ';', '\t', '|'];
+/** Maximum length of a record. A spreadsheet that saves all its 16,384 columns stays below it. */
+export const ROW_LENGTH_MAX = 65_536;
+/** Matches a line that ends inside a quoted value, if the line has an odd number of quotes. */
+const OPEN_QUOTE = /(?:^|[,;\t|])"[^"]*(?:""[^"]*)*$/;
+
+/** One line, or several if a quoted value has line breaks. */
+export interface CsvRecord {
+  readonly text: string;
+  /** The number of its first line, starting at 1. */
+  readonly line: number;
+}
+
+const hasOddQuotes = (text: string): boolean => {
+  let isOdd = false;
+  for (let at = text.indexOf('"'); at >= 0; at = text.indexOf('"', at + 1)) isOdd = !isOdd;
+  return isOdd;
+};
+
+/** Joins lines while a quoted value is open. */
+export class RecordJoiner {
+  readonly #createError: CreateLineError;
+  #open: CsvRecord | undefined;
+
+  constructor(createError: CreateLineError) {
+    this.#createError = createError;
+  }
+
+  write({ lines, first, isUnterminated }: LineBatch): CsvRecord[] {
+    const records: CsvRecord[] = [];
+    lines.forEach((text, k) => {
+      const open = this.#open;
+      const record = open ? { ...open, text: `${open.text}\n${text}` } : { text, line: first + k };
+      const isOdd = hasOddQuotes(text);
+      const isOpen = open ? !isOdd : isOdd && !isUnterminated && OPEN_QUOTE.test(text);
+      this.#open = isOpen ? record : undefined;
+      if (!isOpen) records.push(record);
+      else if (record.text.length > ROW_LENGTH_MAX) this.end();
+    });
+    return records;
+  }
+
+  /** Throws if a quoted value is still open. */
+  end(): void {
+    if (!this.#open) return;
+    throw this.#createError(
+      this.#open.line,
+      `has a quote that is not closed within ${ROW_LENGTH_MAX.toLocaleString('en')} characters; close or remove it`,
+    );
+  }
+}
+
+/** Yields the records of a text in batches, so that they are never all in memory. */
+export function* readRecords(text: string, createError: CreateLineError): Generator<CsvRecord[]> {
+  const lines = new LineSplitter(ROW_LENGTH_MAX, createError);
+  const records = new RecordJoiner(createError);
+  for (let at = 0; at < text.length; at += ROW_LENGTH_MAX)
+    yield records.write(lines.write(text.slice(at, at + ROW_LENGTH_MAX)));
+  yield records.write(lines.end());
+  records.end();
+}
+
+const parse = (text: string, delimiter: string, options?: { fastMode: true }) =>
+  Papa.parse<string[]>(text, { delimiter, newline: '\n', ...options });
+
+/** Returns the fields of a record. Quotes that enclose no whole field, as in `"A" Street`, are text. */
+export const splitRecord = (text: string, separator: string): string[] => {
+  const { data, errors } = parse(text, separator);
+  const isQuoted = errors.length === 0 && data.length === 1;
+  return (isQuoted ? data : parse(text, separator, { fastMode: true }).data)[0] ?? [''];
+};
+
+/** Like `splitRecord` for each record, and several times as fast. */
+export const splitRecords = (records: readonly CsvRecord[], separator: string): string[][] => {
+  const { data, errors } = parse(records.map(({ text }) => text).join('\n'), separator);
+  return errors.length === 0 && data.length === records.length
+    ? data
+    : records.map(({ text }) => splitRecord(text, separator));
+};

@@ -1,0 +1,47 @@
+/** Decodes a UTDF file or a volume file within their limits, for the commands and the web UI. */
+import { MEGABYTE } from '../../../protocol/district/file-limits.ts';
+import { EncodingError } from '../../../protocol/input-text.ts';
+import { createCsvDecoder } from '../../csv/code-page.ts';
+import { LineSplitter } from '../../csv/lines.ts';
+import { ROW_LENGTH_MAX } from '../../csv/records.ts';
+import { createLineError, SynchroError } from './tables.ts';
+
+/** A city with 1,000 signals has 10 MB. A year of 15-minute counts at 40 signals has 75 MB. */
+export const UTDF_BYTES_MAX = 128 * MEGABYTE;
+/** That year has 1.4 million lines. */
+export const UTDF_LINES_MAX = 3_000_000;
+const REMEDY = 'check that this is the right file, or export fewer signals or days';
+
+export interface UtdfText {
+  readonly text: string;
+  readonly encoding: string;
+}
+
+/** Throws `SynchroError` as soon as the file exceeds a limit, or cannot be decoded. */
+export const decodeUtdf = async (chunks: AsyncIterable<Uint8Array>): Promise<UtdfText> => {
+  const decoder = createCsvDecoder();
+  const splitter = new LineSplitter(ROW_LENGTH_MAX, createLineError);
+  let text = '';
+  let byteLength = 0;
+  try {
+    for await (const bytes of chunks) {
+      byteLength += bytes.length;
+      if (byteLength > UTDF_BYTES_MAX) {
+        throw new SynchroError(
+          `the file exceeds the limit of ${UTDF_BYTES_MAX / MEGABYTE} MB; ${REMEDY}`,
+        );
+      }
+      const chunk = decoder.write(bytes);
+      const { first, lines } = splitter.write(chunk);
+      if (first + lines.length - 1 > UTDF_LINES_MAX) {
+        throw new SynchroError(
+          `the file exceeds the limit of ${UTDF_LINES_MAX.toLocaleString('en')} lines; ${REMEDY}`,
+        );
+      }
+      text += chunk;
+    }
+    return { text: text + decoder.end(), encoding: decoder.encoding };
+  } catch (error) {
+    throw error instanceof EncodingError ? new SynchroError(error.message) : error;
+  }
+};

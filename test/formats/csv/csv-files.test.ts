@@ -1,0 +1,92 @@
+/** Tests the encodings, quoting and limits of CSV files, through the readers of Synchro files. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Readable } from 'node:stream';
+import iconv from 'iconv-lite';
+import { afterAll, expect, test } from 'vitest';
+import { formatCsv } from '../../../formats/csv/csv-text.ts';
+import { readRecords, splitRecords } from '../../../formats/csv/records.ts';
+import { createCellEditor } from '../../../formats/synchro/cell-editor.ts';
+import { createLineError, readTables } from '../../../formats/synchro/utdf/tables.ts';
+import { decodeUtdf } from '../../../formats/synchro/utdf/utdf-decoding.ts';
+import { encodeLike } from '../../../formats/synchro/utdf/utdf-encoding.ts';
+
+const EXAMPLE = readFileSync('examples/corridor/UTDF.csv', 'utf8');
+const folder = mkdtempSync(join(tmpdir(), 'greenwave-csv-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const decode = async (...chunks: Uint8Array[]) => (await decodeUtdf(Readable.from(chunks))).text;
+
+test.each([
+  ['Peña Avenue', 'windows-1252', false],
+  ['Große Straße', 'windows-1252', false],
+  ['Rue de l’Église – Nord', 'windows-1252', false],
+  ['Улица Ленина', 'windows-1251', false],
+  ['Οδός Σταδίου', 'windows-1253', false],
+  ['中山路', 'gbk', false],
+  ['青山通り', 'shift_jis', false],
+  ['테헤란로', 'cp949', false],
+  ['Peña Avenue', 'utf-8', false],
+  ['Peña Avenue', 'utf-8', true],
+  ['Peña Avenue', 'utf-16le', true],
+  ['Peña Avenue', 'utf-16be', true],
+])('%s is read from %s, and written back unchanged (mark: %s)', async (name, encoding, addBOM) => {
+  const text = EXAMPLE.replaceAll('Alder Avenue', name);
+  const bytes = iconv.encode(text, encoding, { addBOM });
+  const file = join(folder, 'UTDF.csv');
+  writeFileSync(file, bytes);
+  expect(await decode(bytes)).toBe(text);
+  expect(bytes.equals(await encodeLike(file, text))).toBe(true);
+});
+
+test.each(['windows-1252', 'utf-8'])('a text in %s may be cut anywhere', async (encoding) => {
+  const text = 'Name,Peña,Café';
+  const bytes = iconv.encode(text, encoding);
+  for (let at = 1; at < bytes.length; at += 1)
+    expect(await decode(bytes.subarray(0, at), bytes.subarray(at))).toBe(text);
+  expect(await decode(iconv.encode('Café', encoding))).toBe('Café');
+});
+
+test.each([
+  ['separators and quotes', '"a,b","c""d",e', ['a,b', 'c"d', 'e']],
+  ['line breaks', '"a\r\n\r\nb",c', ['a\n\nb', 'c']],
+  ['spaces after a quote', '"a" ,b', ['a', 'b']],
+  ['quotes that are part of a name', '"A" Street,12" pipe', ['"A" Street', '12" pipe']],
+])('a record may have %s', (_, text, fields) => {
+  const records = [...readRecords(`1,2\n${text}\n"3",4\n`, createLineError)].flat();
+  expect(splitRecords(records, ',')).toEqual([['1', '2'], fields, ['3', '4']]);
+  expect(records.at(-1)?.line).toBe(text.split('\n').length + 2);
+});
+
+test('a quote that is never closed is refused with its line', () => {
+  expect(() => readTables(`title\n"note\n${EXAMPLE.replaceAll('"', '')}`)).toThrow(
+    'line 2 has a quote that is not closed',
+  );
+});
+
+test('an edited row keeps its other cells, also one with a line break', () => {
+  const withOffset = (cell: string) =>
+    EXAMPLE.replace(/^Offset,1,.*$/m, `Offset,"1",${cell},"a, ""b""\nc"`);
+  const tables = readTables(withOffset('"5"'));
+  const editor = createCellEditor(withOffset('"5"'), tables);
+  const row = tables.timeplans.get('1')?.get('offset') ?? new Map();
+  for (const value of [6, 7]) editor.write(row, 'data', value);
+  expect(editor.toText()).toBe(withOffset('"7"'));
+});
+
+test.each([
+  [',', 'line 1 exceeds the limit of 65,536 characters'],
+  ['\n', 'the file exceeds the limit of 3,000,000 lines'],
+  [`${'x'.repeat(1023)}\n`, 'the file exceeds the limit of 128 MB'],
+])('an endless file is refused at a limit (%#)', async (pattern, message) => {
+  const chunk = Buffer.alloc(2 ** 16, pattern);
+  const chunks = Readable.from(Array.from({ length: 3_000 }, () => chunk));
+  await expect(decodeUtdf(chunks)).rejects.toThrow(message);
+});
+
+test('written text cannot run as a formula, and negative numbers stay numbers', () => {
+  expect(formatCsv([['=1+1', '-1+1', '-1.5', -2, 'a,"b"', null]])).toBe(
+    `"'=1+1","'-1+1",-1.5,-2,"a,""b""",\n`,
+  );
+});
