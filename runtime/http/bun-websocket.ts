@@ -7,18 +7,31 @@ import { clearTimeout, setTimeout } from 'node:timers';
 import { Worker } from 'node:worker_threads';
 import { LINGER_MS, type SendingOptions } from './sending-websocket.ts';
 
-/** The worker is a string, so that a user's bundler need not find its file. A pong confirms a message. */
+/**
+ * The worker is a string, so that a user's bundler need not find its file. It receives an object to
+ * connect, a text to send, or null to disconnect. It posts the server's first message, and null once
+ * the connection has closed. A pong confirms a text.
+ */
 const WORKER_SOURCE = `
-  const { parentPort, workerData: { url, unconfirmed } } = require('node:worker_threads');
-  const socket = new WebSocket(url);
-  socket.addEventListener('message', ({ data }) => parentPort.postMessage(data), { once: true });
-  socket.addEventListener('close', () => process.exit());
-  socket.addEventListener('pong', ({ data }) => Atomics.sub(unconfirmed, 0, Number(data)));
-  parentPort.on('message', (text) => {
-    if (text === null) return socket.terminate();
-    socket.send(text);
-    socket.ping(String(text.length));
+  const { parentPort } = require('node:worker_threads');
+  let socket;
+  const connect = ({ url, unconfirmed }) => {
+    socket = new WebSocket(url);
+    socket.addEventListener('message', ({ data }) => parentPort.postMessage(data), { once: true });
+    socket.addEventListener('pong', ({ data }) => Atomics.sub(unconfirmed, 0, Number(data)));
+    socket.addEventListener('close', () => parentPort.postMessage(null));
+  };
+  parentPort.on('message', (message) => {
+    if (message === null) socket.terminate();
+    else if (typeof message !== 'string') connect(message);
+    else if (socket.readyState === WebSocket.OPEN) {
+      socket.send(message);
+      socket.ping(String(message.length));
+    }
   });`;
+
+/** Each address keeps its worker for all attempts to connect. Bun 1.3 can crash if the worker exits. */
+const workers = new Map<string, Worker>();
 
 export class BunWebSocket {
   readonly #worker: Worker;
@@ -26,7 +39,9 @@ export class BunWebSocket {
   readonly #unconfirmed = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
 
   constructor(url: URL, { greeting, onOpen, onClose }: SendingOptions) {
-    const workerData = { url: url.href, unconfirmed: this.#unconfirmed };
+    const worker = workers.get(url.href) ?? new Worker(WORKER_SOURCE, { eval: true });
+    workers.set(url.href, worker);
+    this.#worker = worker;
     // A program that ends at once must still receive the greeting.
     const linger = setTimeout(() => {}, LINGER_MS);
     const onExit = () => {
@@ -34,21 +49,19 @@ export class BunWebSocket {
       while (this.bufferedAmount > 0 && performance.now() < endMs)
         Atomics.wait(this.#unconfirmed, 0, this.bufferedAmount, 10);
     };
-    this.#worker = new Worker(WORKER_SOURCE, { eval: true, workerData })
-      .once('message', (data) => {
-        clearTimeout(linger);
-        if (data !== greeting) return this.#worker.postMessage(null);
+    const onMessage = (data: unknown) => {
+      clearTimeout(linger);
+      if (data === greeting) {
         process.on('exit', onExit);
         onOpen();
-      })
-      // `exit` follows every error.
-      .on('error', () => {})
-      .once('exit', () => {
-        clearTimeout(linger);
+      } else if (data === null) {
+        worker.off('message', onMessage);
         process.off('exit', onExit);
         onClose();
-      });
-    this.#worker.unref();
+      } else worker.postMessage(null);
+    };
+    worker.on('message', onMessage).unref();
+    worker.postMessage({ url: url.href, unconfirmed: this.#unconfirmed });
   }
 
   get bufferedAmount(): number {
