@@ -105,7 +105,7 @@ test('a device name that a spreadsheet would interpret as a formula is escaped',
   const log = readFileSync(sandbox.path('main-street.csv'), 'utf8');
   sandbox.file('formula.csv', log.replaceAll(',12,', ',=1+1,'));
   const { stdout } = await measures('formula.csv --measure has_data --csv');
-  expect(stdout).toContain("2026-05-12 08:00:00,'=1+1\n");
+  expect(stdout).toContain(`2026-05-12 08:00:00,"'=1+1"\n`);
 });
 
 test.each([
