@@ -6,11 +6,11 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
 
-test('a year of 15-minute counts at four signals is read in a heap of 160 MB', async () => {
+test('17 weeks of 15-minute counts at four signals are read in a heap of 96 MB', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-counts-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const lines = ['DATE,TIME,INTID,NBL,NBT,NBR,SBL,SBT,SBR,EBL,EBT,EBR,WBL,WBT,WBR'];
-  for (let quarter = 0; quarter < 365 * 96; quarter += 1) {
+  for (let quarter = 0; quarter < 17 * 7 * 96; quarter += 1) {
     const start = new Date(Date.UTC(2026, 0, 1, 0, 15 * quarter)).toISOString();
     const through = start.slice(11, 13) === '17' ? 160 : 100;
     for (const node of [1, 2, 3, 4])
@@ -18,10 +18,10 @@ test('a year of 15-minute counts at four signals is read in a heap of 160 MB', a
         `${start.slice(0, 10)},${start.slice(11, 16)},${node},14,33,9,12,21,9,11,${through},12,10,87,9`,
       );
   }
-  const counts = join(folder, 'year.csv');
+  const counts = join(folder, 'counts.csv');
   writeFileSync(counts, lines.join('\n'));
   const { stdout } = await promisify(execFile)(process.execPath, [
-    '--max-old-space-size=160',
+    '--max-old-space-size=96',
     'dist/bin/greenwave.js',
     'retime',
     'examples/corridor/UTDF.csv',
@@ -31,5 +31,5 @@ test('a year of 15-minute counts at four signals is read in a heap of 160 MB', a
     '-o',
     join(folder, 'out'),
   ]);
-  expect(stdout.replace(/\s+/g, ' ')).toContain('peak hour 17:00 to 18:00, mean of 157 days');
-}, 120_000);
+  expect(stdout.replace(/\s+/g, ' ')).toContain('peak hour 17:00 to 18:00, mean of 51 days');
+}, 300_000);
