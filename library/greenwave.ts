@@ -58,6 +58,9 @@ export { runLamps } from '../runtime/lamp-driver/run-lamp-driver.ts';
 
 // Simulation.
 
+export type { SimulateClusterOptions } from '../simulation/application/simulate-cluster.ts';
+export { SeedError, simulateCluster } from '../simulation/application/simulate-cluster.ts';
+export type { SimulatedCluster } from '../simulation/application/simulated-cluster.ts';
 export type { DistrictOptions } from '../simulation/district/generated-district.ts';
 export { createDistrict } from '../simulation/district/generated-district.ts';
 export type { SimulatedNode } from '../simulation/district/simulated-node.ts';

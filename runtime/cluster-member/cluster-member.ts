@@ -1,5 +1,6 @@
 /** Wraps a member of an application's cluster as actor logic, for a machine to invoke. */
 import { type CallbackActorLogic, createActor, type EventObject, fromCallback } from 'xstate';
+import { placeMember } from '../../actors/node/member-host.ts';
 import { type JoinClusterOptions, startMember } from './join-cluster.ts';
 import { memberRoleMachine } from './member-role.ts';
 import { runMember } from './member-run.ts';
@@ -26,7 +27,8 @@ export interface ClusterMemberInput extends Omit<JoinClusterOptions, 'cluster' |
  * ```
  */
 export const clusterMember: CallbackActorLogic<EventObject, ClusterMemberInput> = fromCallback(
-  ({ input, sendBack }) => {
+  ({ input: given, self, sendBack }) => {
+    const { options: input, host } = placeMember(self, given);
     const { cluster, id, inspect, onError = console.error } = input;
     const key = JSON.stringify([cluster, id]);
     const role = createActor(memberRoleMachine, { input: { id }, ...(inspect && { inspect }) });
@@ -38,7 +40,8 @@ export const clusterMember: CallbackActorLogic<EventObject, ClusterMemberInput> 
       onError(reason);
     };
     const onEvent: JoinClusterOptions['onEvent'] = (event) => isStopped || role.send(event);
-    const leave = runMember(key, () => startMember({ ...input, onEvent }, onFailed), onFailed);
+    const start = () => startMember({ ...input, onEvent }, onFailed, host);
+    const leave = runMember(key, start, onFailed, host.clock);
     return () => {
       isStopped = true;
       role.send({ type: 'node.stopping' });

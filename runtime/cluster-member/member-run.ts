@@ -1,9 +1,10 @@
 /** Runs a member for as long as an actor does, which can neither wait for its start nor for its stop. */
+import { type Clock, realClock } from '../../actors/bus/clock.ts';
 import { messageOf } from '../../protocol/error-message.ts';
 import type { RunningNode } from '../host/node-host.ts';
 
-/** The departures that are in progress in this process. */
-const departures = new Map<string, Promise<void>>();
+/** The departures that are in progress in each process. A simulated one has its own clock. */
+const departuresByClock = new WeakMap<Clock, Map<string, Promise<void>>>();
 
 /**
  * Starts a member once the previous one with the same key has left.
@@ -14,7 +15,10 @@ export const runMember = (
   key: string,
   start: () => Promise<RunningNode>,
   onFailed: (reason: string) => void,
+  clock: Clock = realClock,
 ): (() => void) => {
+  const departures = departuresByClock.get(clock) ?? new Map<string, Promise<void>>();
+  departuresByClock.set(clock, departures);
   let isStopped = false;
   const joined = Promise.resolve(departures.get(key))
     .then(() => (isStopped ? undefined : start()))

@@ -43,6 +43,7 @@ export const faultNotes = {
       ...(latencyMsMax !== undefined && { latencyMsMax }),
     });
   },
-  // No program parses this message, so it may be reworded.
+  // No program parses these messages, so they may be reworded.
+  slowDisk: (node: string, times: number) => `disk of ${node} is slowed by a factor of ${times}`,
   demand: (perHour: number) => `demand set to ${Math.round(perHour)} vehicles per hour`,
 };

@@ -485,7 +485,7 @@ export class Simulation {
    * speed.
    */
   slow(id: string, times: number): void {
-    this.#recordFault(`disk of ${id} is slowed by a factor of ${times}`);
+    this.#recordFault(faultNotes.slowDisk(id, times));
     this.node(id).disk.slowness = times;
   }
 

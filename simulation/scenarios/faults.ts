@@ -55,45 +55,43 @@ const noNetworkFaults: Partial<NetworkConditions> = {
   latencyMsMax: 1,
 };
 
-/** Schedules faults in a simulation. */
-export const injectFaults = (simulation: Simulation, faults: readonly Fault[]): void => {
-  for (const fault of faults) {
-    simulation.at(fault.atMs, () => {
-      const end = startFault(simulation, fault);
-      simulation.at(fault.atMs + fault.forMs, end);
-    });
-  }
-};
+/** What the faults of hosts and networks need, in a district or in an application's cluster. */
+export type FaultTarget = Pick<
+  Simulation,
+  | 'at'
+  | 'kill'
+  | 'restart'
+  | 'stop'
+  | 'stall'
+  | 'slow'
+  | 'drift'
+  | 'cut'
+  | 'mend'
+  | 'partition'
+  | 'reunite'
+  | 'weather'
+>;
 
-/** Starts a fault and returns a function that ends it. */
-const startFault = (simulation: Simulation, fault: Fault): (() => void) => {
+const createInjector =
+  <Target extends FaultTarget>(start: (target: Target, fault: Fault) => () => void) =>
+  (target: Target, faults: readonly Fault[]): void => {
+    for (const fault of faults) {
+      target.at(fault.atMs, () => target.at(fault.atMs + fault.forMs, start(target, fault)));
+    }
+  };
+
+const startHostFault = (simulation: FaultTarget, fault: Fault): (() => void) => {
   switch (fault.kind) {
     case 'crash': {
       const { node, silent, lost } = fault;
       simulation.kill(node, { silent });
       return () => simulation.restart(node, { lost });
     }
-    case 'wipe': {
-      const { node } = fault;
-      simulation.kill(node);
-      // Set the wall clock back, so that the node cannot derive a higher incarnation number from
-      // the current time.
-      simulation.setWall(node, simulation.node(node).wallAheadMs - SET_BACK_MS);
-      // Decide only at restart whether to wipe the disk, because the cluster's ability to tolerate
-      // a lost disk changes over time.
-      return () =>
-        simulation.whenAwake(node, () =>
-          simulation.restart(node, { wipe: canLoseDisk(simulation, node) }),
-        );
-    }
     case 'leave':
       simulation.stop(fault.node);
       return () => simulation.restart(fault.node);
     case 'stall':
       simulation.stall(fault.node, fault.forMs);
-      return noCleanup;
-    case 'suspend':
-      simulation.suspend(fault.node, fault.forMs);
       return noCleanup;
     case 'slowDisk':
       simulation.slow(fault.node, fault.times);
@@ -114,6 +112,30 @@ const startFault = (simulation: Simulation, fault: Fault): (() => void) => {
     case 'weather':
       simulation.weather(fault.weather);
       return () => simulation.weather(noNetworkFaults);
+    default:
+      throw new Error(`the fault ${fault.kind} needs a district`);
+  }
+};
+
+/** Starts a fault and returns a function that ends it. */
+const startFault = (simulation: Simulation, fault: Fault): (() => void) => {
+  switch (fault.kind) {
+    case 'wipe': {
+      const { node } = fault;
+      simulation.kill(node);
+      // Set the wall clock back, so that the node cannot derive a higher incarnation number from
+      // the current time.
+      simulation.setWall(node, simulation.node(node).wallAheadMs - SET_BACK_MS);
+      // Decide only at restart whether to wipe the disk, because the cluster's ability to tolerate
+      // a lost disk changes over time.
+      return () =>
+        simulation.whenAwake(node, () =>
+          simulation.restart(node, { wipe: canLoseDisk(simulation, node) }),
+        );
+    }
+    case 'suspend':
+      simulation.suspend(fault.node, fault.forMs);
+      return noCleanup;
     case 'narrow': {
       const { node, kbitPerS, bufferBytes } = fault;
       simulation.limit(node, { kbitPerS, bufferBytes });
@@ -134,8 +156,15 @@ const startFault = (simulation: Simulation, fault: Fault): (() => void) => {
     case 'latency':
       delayAllLinks(simulation, fault.roundTripMs / 2);
       return () => delayAllLinks(simulation, 0);
+    default:
+      return startHostFault(simulation, fault);
   }
 };
+
+/** Schedules faults in a simulation. */
+export const injectFaults = createInjector(startFault);
+/** Schedules faults that need no district. */
+export const injectHostFaults = createInjector(startHostFault);
 
 const delayAllLinks = (simulation: Simulation, ms: number): void => {
   for (const from of simulation.ids) {

@@ -2,26 +2,20 @@
  * Runs the members of an application's cluster in virtual time. Each is the real `startMember`, with
  * its departure, its restarts and its rules for rejoining, on a simulated clock, disk and network.
  */
-import { createMember } from '../../../actors/node/member.ts';
 import type { Replica } from '../../../machines/cluster/consensus/replica-state.ts';
 import type { Fact } from '../../../protocol/cluster/event.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import { startMember } from '../../../runtime/cluster-member/join-cluster.ts';
 import type { RunningNode } from '../../../runtime/host/node-host.ts';
 import { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
-import { decodeOnce } from '../../../simulation/district/decode-cache.ts';
+import { createMemberHost, runMembers } from '../../../simulation/application/simulated-member.ts';
 import { createRandom } from '../../../simulation/district/random.ts';
 import { Disk } from '../../../simulation/district/simulated-disk.ts';
 import { EventLoop, HostClock } from '../../../simulation/district/simulated-host.ts';
 import { VirtualClock } from '../../../simulation/district/virtual-clock.ts';
-import { withoutEchoes } from '../../../transport/echo-filter.ts';
 import { type Faults, MemoryNetwork } from '../../../transport/simulated/memory.ts';
 import type { Transport } from '../../../transport/transport.ts';
-import { compiledNodeMachines } from '../../../xstate-tools/compiler/compiled-copies.ts';
 
-/** More than the longest chain of promises in a start, a restart or a stop. */
-const PROMISE_TURNS = 16;
-const START_WALL_MS = 1_000_000_000_000;
 const KEYS = { district: [{ secret: Buffer.alloc(32, 1), isSealing: true }] };
 
 /** Drops one kind of traffic on some directed links, also those of members that start later. */
@@ -182,13 +176,8 @@ export class SimulatedMembers {
   }
 
   /** Advances time by `ms`, or until the condition holds. Returns whether it does. */
-  async run(ms: number, until = () => false): Promise<boolean> {
-    const endMs = this.clock.now() + ms;
-    do {
-      for (let turn = 0; turn < PROMISE_TURNS; turn += 1) await undefined;
-      if (until()) return true;
-    } while (this.clock.step(endMs));
-    return false;
+  run(ms: number, until = () => false): Promise<boolean> {
+    return runMembers(this.clock, ms, until);
   }
 
   #applyFilter(): void {
@@ -211,7 +200,6 @@ export class SimulatedMembers {
 
   async #join(member: Member): Promise<void> {
     const { id, hasData, loop, disk } = member;
-    const wall = () => START_WALL_MS + this.clock.now();
     const onError = (message: string) => {
       member.warnings.push(message);
       this.note(message);
@@ -226,40 +214,34 @@ export class SimulatedMembers {
       onError,
       ...(hasData && { data: member.host }),
     };
+    const transport = this.#connect(member);
+    const host = createMemberHost({ clock: this.clock, loop, disk, transport, hasData, seal });
     member.handle = await startMember(options, (reason) => member.failures.push(reason), {
       clock: loop,
       openStore: async (previous) => {
-        const known = previous?.supersededBy;
-        // A store in memory survives only the restarts that reset it.
-        if (!hasData && known !== undefined) disk.settle({ wipe: true });
-        const store = disk.open(loop.enqueue, () => {}, { wallMs: wall(), known });
+        const store = await host.openStore(previous);
         const reset: typeof store.reset = (puts, done) => {
           for (const listener of this.listeners) listener.onReset?.(member);
           store.reset(puts, done);
         };
-        return { ...store, reset, ...(!hasData && { isVolatile: true }) };
+        return { ...store, reset };
       },
-      createNode: ({ suspension: _, ...given }) => {
+      createNode: (given) => {
         Object.assign(member, { cluster: null, leader: null, lastVoters: [] });
-        const transport = withoutEchoes(this.#connect(member));
-        return createMember(
-          { ...given, transport, wall, decode: decodeOnce, seal },
-          compiledNodeMachines(),
-        );
+        return host.createNode(given);
       },
     });
   }
 
-  #connect({ host, loop, heardMs }: Member): Transport {
+  #connect({ host, heardMs }: Member): Transport {
     return {
       open: (handlers) =>
         this.network.transport(host).open({
+          ...handlers,
           heard: (bytes, origin) => {
             heardMs.set(origin.host, this.clock.now());
-            loop.enqueue(() => handlers.heard(bytes, origin));
+            handlers.heard(bytes, origin);
           },
-          lost: (to, why) => loop.enqueue(() => handlers.lost(to, why)),
-          troubled: (message) => loop.enqueue(() => handlers.troubled(message)),
         }),
     };
   }
