@@ -94,6 +94,7 @@ const compose = (options: ResolvedNodeOptions, kind: NodeKind, parts: Parts): Gr
       else options.clock.setTimeout(() => done({ outcome: 'refused', problems: [problem] }), 0);
     },
     read: () => readUnderLease(wiring, requests),
+    stepDown: () => wiring.send({ type: 'node.resigning' }),
     getSnapshot: wiring.stateOf,
     send: (message, to) => wiring.sendMessage(message, to),
     tell: (platoons) => wiring.sendMessage(platoons),

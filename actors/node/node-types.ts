@@ -260,6 +260,8 @@ export interface GreenwaveNode {
    * @returns The state and its log index, or the reasons for the rejection.
    */
   read(): Promise<Reading>;
+  /** Passes the leadership to another voter, if this node leads. A sole voter is elected again. */
+  stepDown(): void;
   /**
    * Requests the signal status of all nodes and subscribes to status changes. The responses arrive
    * as signal status events (`phases.tell`), which can be received with the `watch` method. The

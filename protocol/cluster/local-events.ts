@@ -329,6 +329,8 @@ export const facts = {
   'arrivals.lost': Type.Object({ reason }),
   /** An operator requested that this node stop. */
   'node.stopping': Type.Object({}),
+  /** An application asks its member to step down, if it leads. */
+  'node.resigning': Type.Object({}),
   /**
    * An announcement was received from a node that belongs to this district and has a compatible
    * cluster configuration. The announcing node may be in a different cluster. An observer is
@@ -491,7 +493,7 @@ export const facts = {
   'election.advanced': Type.Object({ term: count }),
   /** `leader` was elected leader in `term`. */
   'election.elected': Type.Object({ leader: nameSchema, term: count }),
-  /** The leader of `term` is unreachable or has stepped down. `code` says why. */
+  /** The node no longer follows the leader of `term`, or no longer leads. `code` says why. */
   'election.lost': Type.Object({ term: count, reason, code: Type.Optional(leaderLossCodeSchema) }),
   /**
    * The log has changed, and its last entry now has the given `index` and `term`. The log is known

@@ -3,13 +3,14 @@ import { type Static, Type } from '../schema.ts';
 
 export const suspicionCodeSchema = Type.Enum(['heartbeatsOverdue', 'connectionRefused']);
 
-/** The first five are a follower's reasons, and the others those of a leader that steps down. */
+/** The first five are a follower's reasons, the last three a leader's, and two apply to both. */
 export const leaderLossCodeSchema = Type.Enum([
   'leaderSuspected',
   'leaderLeft',
   'heartbeatTimeout',
   'leaderSteppedDown',
   'leaderStale',
+  'leadershipTransferred',
   'higherTerm',
   'noQuorum',
   'commitsStalled',
@@ -22,5 +23,9 @@ export const voteRefusalCodeSchema = Type.Enum(
 );
 
 export type SuspicionCode = Static<typeof suspicionCodeSchema>;
-export type LeaderLossCode = Static<typeof leaderLossCodeSchema>;
 export type VoteRefusalCode = Static<typeof voteRefusalCodeSchema>;
+export type LeaderLossCode = Static<typeof leaderLossCodeSchema>;
+
+/** True if a follower with this reason has not missed its leader, but turns to a successor. */
+export const isSuccession = (code: LeaderLossCode | undefined): boolean =>
+  code === 'leadershipTransferred' || code === 'higherTerm';

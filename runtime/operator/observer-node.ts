@@ -81,6 +81,7 @@ export const createObserverNode = (options: ObserverNodeOptions): GreenwaveNode 
     acknowledge: (about, by, alarm) => node.acknowledge(about, by, alarm),
     askForKeyReports: () => node.askForKeyReports(),
     send: (message, to) => node.send(message, to),
+    stepDown: () => node.stepDown(),
     forecast: () => node.forecast(),
     propose: (command) => node.propose(command),
     read: () => node.read(),

@@ -13,6 +13,8 @@ export interface ObservedNode {
   readonly incarnation: number;
   readonly disk: { read(key: string): unknown; lastIndex(): number };
   replica(): Replica | undefined;
+  /** Returns the leader in the context of the election machine. */
+  leader(): string | null;
   now(): number;
 }
 

@@ -40,6 +40,8 @@ import { ruleInvariants } from './rule-invariants.ts';
 /** Maps the name of each invariant to its description. The names are stable identifiers. */
 export const invariants = {
   'one leader a term': 'a cluster has at most one leader per term',
+  'a reported leader is the election’s leader':
+    'the events of a node name exactly the leader that its election machine follows',
   'one vote a term':
     'a voter casts at most one vote per term, and persists the vote before sending it',
   'acknowledged is durable': 'a node acknowledges only entries that it has persisted',
@@ -99,6 +101,8 @@ export class Invariants {
   readonly #clusterOf = new Map<string, ClusterRecord>();
   /** A copy of each node's log from the last time it was checked. */
   readonly #logs = new Map<string, Replica['log']>();
+  /** The leader that each node has named in `election.elected`, and not yet reported as lost. */
+  readonly #reportedLeaders = new Map<string, string>();
   #lampViolationCount = 0;
 
   constructor(intersections: readonly Intersection[], now: () => number) {
@@ -126,11 +130,13 @@ export class Invariants {
     this.calls.onStart(id);
     this.#clusterOf.delete(id);
     this.#logs.delete(id);
+    this.#reportedLeaders.delete(id);
   }
 
   /** Checks the next event on a node's bus. */
   heard(node: ObservedNode, event: Emitted): void {
     this.#reportWaits(node.id, this.#waitChecker.seeEvent(node.id, event, this.#now()));
+    this.#checkReportedLeader(node, event);
     if (event.type === 'genesis.formed')
       this.#clusterOf.set(node.id, this.#getOrCreateRecord(event.group));
     const cluster = this.#clusterOf.get(node.id);
@@ -196,6 +202,17 @@ export class Invariants {
     const record = this.groups.get(name) ?? createClusterRecord(name);
     this.groups.set(name, record);
     return record;
+  }
+
+  #checkReportedLeader(node: ObservedNode, event: Emitted): void {
+    if (event.type === 'election.elected') this.#reportedLeaders.set(node.id, event.leader);
+    if (event.type === 'election.lost') this.#reportedLeaders.delete(node.id);
+    // A message arrives only while the bus is idle, so all earlier changes have been reported.
+    if (!('from' in event && 'counter' in event)) return;
+    const [reported, actual] = [this.#reportedLeaders.get(node.id) ?? null, node.leader()];
+    if (reported === actual) return;
+    const message = `reports ${reported ?? 'no leader'}, but follows ${actual ?? 'none'}`;
+    this.violate('a reported leader is the election’s leader', node.id, message);
   }
 
   #checkMessage(

@@ -5,6 +5,7 @@ import { type InvariantName, invariants, type Violation } from './invariants.ts'
 /** The invariants whose messages have the violating node as their implied subject. */
 const NODE_IS_SUBJECT: readonly InvariantName[] = [
   'one leader a term',
+  'a reported leader is the election’s leader',
   'one vote a term',
   'acknowledged is durable',
   'committed is final',

@@ -395,6 +395,7 @@ export class SimulatedNode {
       disk,
       now: this.clock.now,
       replica: () => this.getSnapshot('replica')?.context,
+      leader: () => this.getSnapshot('election')?.context.leader ?? null,
     };
   }
 }

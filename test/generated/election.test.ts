@@ -64,6 +64,7 @@ const usual = {
     granted: true, lastTerm: 0, lastIndex: 0,
   },
   'membership.left': { type: 'membership.left', peer: 'a', how: 'goodbye', reason: 'a reason' },
+  'node.resigning': { type: 'node.resigning' },
   'progress.stalled': { type: 'progress.stalled', reason: 'a reason' },
   'replica.appended': {
     type: 'replica.appended', index: 1, term: 0, matched: 1, commit: 1, hasUnflushed: true,
@@ -304,6 +305,7 @@ const events = {
   'replica.appended, term 1': { ...usual['replica.appended'], term: 1 },
   'replica.appended, term 2': { ...usual['replica.appended'], term: 2 },
   'replica.appended, term 3': { ...usual['replica.appended'], term: 3 },
+  'replica.appended, term 4': { ...usual['replica.appended'], term: 4 },
   'replica.configured, former a b c': {
     ...usual['replica.configured'],
     former: [{ node: 'a', store: 'sa' }, { node: 'b', store: 'sb' }, { node: 'c', store: 'sc' }],
@@ -660,6 +662,7 @@ given('a node; election.claim', `
 given('a node; detector.beat', `
   in follower.following
   replica.appended, term 2 → follower.leaderless
+    says election.lost {term: 1, code: higherTerm, reason: another node has begun a higher term}
     says election.advanced {term: 2}
     term = 2; leader = null; lastTerm = 2; lastIndex = 1
     place of follower.leaderless in 150 ms; no leaderSilence of follower.following
@@ -676,6 +679,8 @@ given('a node; detector.beat', `
   election.claim, from c → stays
   election.claim, term 1 → stays
   election.claim, transfer true → follower.voting
+    says election.lost {term: 1, code: leadershipTransferred, reason: the leader transfers its
+      leadership}
     says election.advanced {term: 2}
     says storage.write {owner: election, ticket: 1, puts: [{key: vote, value: {term: 2, votedFor:
       a}}], removes: []}
@@ -685,16 +690,19 @@ given('a node; detector.beat', `
   election.claim, lastTerm 1 → stays
   election.claim, lastIndex 1 → stays
   election.lean, granted false → follower.leaderless
+    says election.lost {term: 1, code: higherTerm, reason: another node has begun a higher term}
     says election.advanced {term: 2}
     term = 2; leader = null
     place of follower.leaderless in 150 ms; no leaderSilence of follower.following
   election.vote, term 2 → follower.leaderless
+    says election.lost {term: 1, code: higherTerm, reason: another node has begun a higher term}
     says election.advanced {term: 2}
     term = 2; leader = null
     place of follower.leaderless in 150 ms; no leaderSilence of follower.following
   detector.beat → stays; leaderSilence of follower.following in 1200 ms
   detector.beat, from c, leader c, store sc → stays
   detector.beat, term 2 → stays
+    says election.lost {term: 1, code: higherTerm, reason: another node has begun a higher term}
     says election.advanced {term: 2}
     says election.elected {leader: a, term: 2}
     term = 2
@@ -709,6 +717,7 @@ given('a node; detector.beat', `
   replica.prepare → stays; leaderSilence of follower.following in 1200 ms
   replica.prepare, from c → stays
   replica.prepare, term 2 → stays
+    says election.lost {term: 1, code: higherTerm, reason: another node has begun a higher term}
     says election.advanced {term: 2}
     says election.elected {leader: a, term: 2}
     term = 2
@@ -736,6 +745,8 @@ given('a node; detector.beat', `
   election.claim, from b, transfer true → stays
   election.claim, term 0, transfer true → stays
   election.claim, from c, transfer true → follower.voting
+    says election.lost {term: 1, code: leadershipTransferred, reason: the leader transfers its
+      leadership}
     says election.advanced {term: 2}
     says storage.write {owner: election, ticket: 1, puts: [{key: vote, value: {term: 2, votedFor:
       c}}], removes: []}
@@ -754,6 +765,7 @@ given('a node; detector.beat, from c, leader c, store sc', `
   in follower.following
   detector.beat, from c, leader c, store sc → stays; leaderSilence of follower.following in 1200 ms
   detector.beat, term 2 → stays
+    says election.lost {term: 1, code: higherTerm, reason: another node has begun a higher term}
     says election.advanced {term: 2}
     says election.elected {leader: a, term: 2}
     term = 2; leader = a
@@ -763,6 +775,7 @@ given('a node; detector.beat, from c, leader c, store sc', `
   detector.beat, index 1 → stays
   replica.prepare, from c → stays; leaderSilence of follower.following in 1200 ms
   replica.prepare, term 2 → stays
+    says election.lost {term: 1, code: higherTerm, reason: another node has begun a higher term}
     says election.advanced {term: 2}
     says election.elected {leader: a, term: 2}
     term = 2; leader = a
@@ -794,12 +807,16 @@ given('a node; replica.appended; election.claim, lastIndex 1', `
 given('a node; replica.configured; detector.beat', `
   in follower.following
   election.handover → candidate.writing
+    says election.lost {term: 1, code: leadershipTransferred, reason: the leader transfers its
+      leadership}
     says election.advanced {term: 2}
     says storage.write {owner: election, ticket: 1, puts: [{key: vote, value: {term: 2, votedFor:
       b}}], removes: []}
     term = 2; votedFor = b; leader = null; ticket = 1; isTransfer = true
     no leaderSilence of follower.following
   election.handover, from c → candidate.writing
+    says election.lost {term: 1, code: leadershipTransferred, reason: the leader transfers its
+      leadership}
     says election.advanced {term: 2}
     says storage.write {owner: election, ticket: 1, puts: [{key: vote, value: {term: 2, votedFor:
       b}}], removes: []}
@@ -1137,23 +1154,28 @@ given('a node; replica.configured; detector.beat; election.handover; storage.wri
 given('a node; replica.configured; election.claim; storage.written; detector.beat, term 2', `
   in follower.following
   replica.appended, term 3 → follower.leaderless
+    says election.lost {term: 2, code: higherTerm, reason: another node has begun a higher term}
     says election.advanced {term: 3}
     term = 3; votedFor = null; leader = null; lastTerm = 3; lastIndex = 1
     place of follower.leaderless in 150 ms; no leaderSilence of follower.following
   election.lean, granted false, term 3 → follower.leaderless
+    says election.lost {term: 2, code: higherTerm, reason: another node has begun a higher term}
     says election.advanced {term: 3}
     term = 3; votedFor = null; leader = null
     place of follower.leaderless in 150 ms; no leaderSilence of follower.following
   election.vote, term 3 → follower.leaderless
+    says election.lost {term: 2, code: higherTerm, reason: another node has begun a higher term}
     says election.advanced {term: 3}
     term = 3; votedFor = null; leader = null
     place of follower.leaderless in 150 ms; no leaderSilence of follower.following
   detector.beat, term 3 → stays
+    says election.lost {term: 2, code: higherTerm, reason: another node has begun a higher term}
     says election.advanced {term: 3}
     says election.elected {leader: a, term: 3}
     term = 3; votedFor = null
     leaderSilence of follower.following in 1200 ms
   replica.prepare, term 3 → stays
+    says election.lost {term: 2, code: higherTerm, reason: another node has begun a higher term}
     says election.advanced {term: 3}
     says election.elected {leader: a, term: 3}
     term = 3; votedFor = null
@@ -1188,6 +1210,8 @@ given('a node; replica.appended; replica.configured; wait; election.lean, lastIn
 given('a node; replica.configured; detector.beat; election.handover; storage.written; election.vote, term 2', `
   in leader
   replica.appended, term 3 → follower.leaderless
+    says election.lost {term: 2, code: higherTerm, reason: stepped down: another node has begun a
+      higher term}
     says election.advanced {term: 3}
     term = 3; votedFor = null; leader = null; lastTerm = 3; lastIndex = 1; granted = []
     place of follower.leaderless in 150 ms
@@ -1283,7 +1307,9 @@ given('a node; replica.configured; detector.beat; election.handover; storage.wri
     says election.lost {term: 2, code: commitsStalled, reason: stepped down: a reason}
     leader = null; lostLeader = b; attempt = 6; granted = []
     place of follower.leaderless in 1350 ms
+  node.resigning → stays; resignedTerm = 2
   replica.drained, holders a → stays
+  replica.drained → stays
   clock.jumped, byMs 0 → follower.leaderless
     says election.lost {term: 2, code: clockJumped, reason: "stepped down: the local clock, which
       defines cluster time in this term, paused or jumped"}
@@ -1446,6 +1472,8 @@ given('a node; replica.appended; replica.configured; wait; election.lean, lastIn
 given('a node; replica.configured; detector.beat; election.handover; storage.written; election.vote, term 2; election.poll', `
   in leader
   replica.appended, term 3 → follower.leaderless
+    says election.lost {term: 2, code: higherTerm, reason: stepped down: another node has begun a
+      higher term}
     says election.advanced {term: 3}
     term = 3; votedFor = null; leader = null; lastTerm = 3; lastIndex = 1; granted = [];
       rejectedPreVote = null
@@ -1493,6 +1521,13 @@ given('a node; replica.configured; detector.beat; election.handover; storage.wri
 
 given('a node; replica.configured; wait; election.lean; storage.written; election.vote, term 2; detector.beat, leader b, term 2', `
   in leader
+  replica.appended, term 3 → follower.leaderless
+    says election.lost {term: 2, code: higherTerm, reason: stepped down: another node has begun a
+      higher term}
+    says election.advanced {term: 3}
+    term = 3; votedFor = null; leader = null; lastTerm = 3; lastIndex = 1; granted = []; followers.a
+      = null
+    place of follower.leaderless in 150 ms
   election.claim, term 3 → follower.voting
     says election.lost {term: 2, code: higherTerm, reason: stepped down: another node has begun a
       higher term}
@@ -1604,6 +1639,13 @@ given('a node; replica.configured; detector.beat, term 2; wait × 4; election.le
 
 given('a node; replica.configured; detector.beat, term 2; wait × 4; election.lean, term 3; storage.written; election.vote, term 3', `
   in leader
+  replica.appended, term 4 → follower.leaderless
+    says election.lost {term: 3, code: higherTerm, reason: stepped down: another node has begun a
+      higher term}
+    says election.advanced {term: 4}
+    term = 4; votedFor = null; leader = null; lostLeader = null; lastTerm = 4; lastIndex = 1;
+      granted = []
+    place of follower.leaderless in 150 ms
   election.claim, term 4 → follower.voting
     says election.lost {term: 3, code: higherTerm, reason: stepped down: another node has begun a
       higher term}
@@ -1807,6 +1849,15 @@ given('a node; replica.configured; wait; election.lean; storage.written; electio
   replica.drained → stays
 `);
 
+given('a node; replica.configured; wait; election.lean; storage.written; election.vote, term 2; detector.beat, leader b, term 2; node.resigning', `
+  in leader
+  replica.drained, holders a → follower.leaderless
+    says election.lost {term: 2, code: leadershipTransferred, reason: stepped down: on request}
+    says wire.send {to: a, message: election.handover {term: 2}}
+    leader = null; lostLeader = b; attempt = 6; granted = []; followers.a = null
+    place of follower.leaderless in 1350 ms
+`);
+
 given('a node; replica.configured; replica.diverged', `
   in follower.leaderless
   detector.beat, from c, store sc, term 3 → stays
@@ -1822,6 +1873,7 @@ given('a node; replica.configured; detector.beat, from c, leader c, store sc, te
   in follower.following
   detector.beat, from c, store sc, term 3 → stays
   detector.beat, from c, leader c, store sc, term 3 → stays
+    says election.lost {term: 2, code: higherTerm, reason: another node has begun a higher term}
     says election.advanced {term: 3}
     says election.elected {leader: c, term: 3}
     term = 3

@@ -86,6 +86,7 @@ const usual = {
     part: 0, isLast: false, records: [], roster: [], history: [], from: 'z', group: 'g',
     incarnation: 1, bytes: 100,
   },
+  'node.resigning': { type: 'node.resigning' },
   'node.stopping': { type: 'node.stopping' },
   'replica.ack': {
     type: 'replica.ack', from: 'a', group: 'g', incarnation: 1, bytes: 100, term: 1, store: 'sa',
@@ -1289,6 +1290,11 @@ given('a node; genesis.formed; election.elected', `
       [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
       1}}}], commit: 0}}
     drain of draining.waiting in 250 ms
+  node.resigning → draining.waiting
+    says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
+      1}}}], commit: 0}}
+    drain of draining.waiting in 250 ms
   replica.request → stays
     says replica.appended {index: 2, term: 1, matched: 2, commit: 0}
     says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000002, value: {term: 1,
@@ -1480,6 +1486,11 @@ given('a node; genesis.formed; replica.prepare, from c', `
 given('a node; genesis.formed, no voters; election.elected', `
   in primary
   node.stopping → draining.drained
+    says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
+      1}}}], commit: 0}}
+    says replica.drained {holders: []}
+  node.resigning → draining.drained
     says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
       [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
       1}}}], commit: 0}}
@@ -2039,6 +2050,7 @@ given('a node; genesis.formed; election.elected; storage.written, ticket 1; repl
   election.elected, leader a, term 2 → backup; term = 2; leader = a
   election.elected, leader a → backup; leader = a
   node.stopping → draining.drained; says replica.drained {holders: [a]}
+  node.resigning → draining.drained; says replica.drained {holders: [a]}
   replica.ack, from c, index 0, store sc → stays
   replica.ack, from c, store sc → stays; followers.c = {store: sc, match: 1, beatIndex: -1}
   replica.request, command voters.change (2) → stays
@@ -2208,6 +2220,15 @@ given('a node; genesis.formed; election.elected; replica.request × 3', `
     sent = 4; ticket = 3; writes = [{ticket: 1, index: 1}, {ticket: 2, index: 2}, {ticket: 3, index:
       4}]
   node.stopping → draining.waiting
+    says replica.appended {index: 4, term: 1, matched: 4, commit: 0}
+    says storage.write {owner: replica, ticket: 3, puts: [{key: log/000000000003, value: {term: 1,
+      command: {kind: timetable.set}}}, {key: log/000000000004, value: {term: 1, command: {kind:
+      timetable.set}}}], removes: [{from: log/000000000003, until: "log/~"}]}
+    says wire.send of 327 characters, digest 89b4778974968441
+    sent = 4; ticket = 3; writes = [{ticket: 1, index: 1}, {ticket: 2, index: 2}, {ticket: 3, index:
+      4}]
+    drain of draining.waiting in 250 ms
+  node.resigning → draining.waiting
     says replica.appended {index: 4, term: 1, matched: 4, commit: 0}
     says storage.write {owner: replica, ticket: 3, puts: [{key: log/000000000003, value: {term: 1,
       command: {kind: timetable.set}}}, {key: log/000000000004, value: {term: 1, command: {kind:

@@ -8,6 +8,7 @@ import { formatLogCommand, isOperatorCommand } from '../../protocol/cluster/comm
 import { decodeCommand } from '../../protocol/cluster/decoded-command.ts';
 import type { Fact } from '../../protocol/cluster/event.ts';
 import { MERGE_TEXT } from '../../protocol/cluster/log-commands.ts';
+import { isSuccession } from '../../protocol/cluster/reason-codes.ts';
 import { LEAVING } from '../../protocol/cluster/roster.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { findElectedTerm, logOf, viewCluster } from './clusters.ts';
@@ -156,6 +157,7 @@ const findEpisode = (before: DistrictView, line: JournalLine): Episode | undefin
   if (findRefusal(before, line)) return { kind: 'attempt', title: 'refused command', fromMs: t };
   // An observer's own suspicion changes nothing in the cluster.
   if (event.type === 'election.lost' && reporter) {
+    if (reporter.leader !== node && isSuccession(event.code)) return undefined;
     const title =
       reporter.leader === node ? `step-down of ${node}` : `loss of contact with the leader`;
     return { kind: 'leaderLoss', title, fromMs: t };

@@ -2,7 +2,11 @@
 import { and, assertEvent, assign, enqueueActions, setup } from 'xstate';
 import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
-import type { LeaderLossCode, VoteRefusalCode } from '../../../protocol/cluster/reason-codes.ts';
+import {
+  isSuccession,
+  type LeaderLossCode,
+  type VoteRefusalCode,
+} from '../../../protocol/cluster/reason-codes.ts';
 import { ALL } from '../../../protocol/cluster/requests.ts';
 import type { Timing } from '../../../protocol/district/timing.ts';
 import { assertVote } from './invariants.ts';
@@ -70,6 +74,8 @@ export interface Context extends LogEnd {
   /** Leader only: the latest heartbeat from each follower. */
   readonly followers: Readonly<Record<string, FollowerReport>>;
   readonly isTransfer: boolean;
+  /** The last term in which this node was asked to step down. */
+  readonly resignedTerm?: number;
   /** The nodes that have led without entries that this node knows to be committed. */
   readonly staleLeaders?: readonly string[];
 }
@@ -78,7 +84,7 @@ export type Events =
   | InboundMessageOf<'election.poll' | 'election.lean' | 'election.claim' | 'election.vote'>
   | InboundMessageOf<'election.handover' | 'detector.beat' | 'replica.prepare'>
   | FactOf<'detector.suspected' | 'membership.left' | 'storage.written' | 'clock.due'>
-  | FactOf<'clock.jumped' | 'contract.changed' | 'progress.stalled'>
+  | FactOf<'clock.jumped' | 'contract.changed' | 'progress.stalled' | 'node.resigning'>
   | FactOf<'replica.appended' | 'replica.configured' | 'replica.drained' | 'replica.diverged'>;
 
 /** True if the message comes from a stale leader, or is the heartbeat of one of its followers. */
@@ -91,23 +97,14 @@ const isFromStaleSide = ({ staleLeaders }: Context, event: Events): boolean =>
 
 type LeaderLoss = { readonly code: LeaderLossCode; readonly reason: string };
 
-const describeLeaderLoss = ({ timing }: Context, event: Events): LeaderLoss => {
+const describeLeaderLoss = (context: Context, event: Events): LeaderLoss => {
   switch (event.type) {
     case 'detector.suspected':
       return { code: 'leaderSuspected', reason: event.reason };
     case 'membership.left':
       return { code: 'leaderLeft', reason: event.reason };
-    case 'detector.beat':
-      return { code: 'leaderSteppedDown', reason: 'the leader stepped down' };
     case 'replica.diverged':
       return { code: 'leaderStale', reason: 'the leader lacks committed entries' };
-    default:
-      return { code: 'heartbeatTimeout', reason: `no heartbeat for ${timing.leaderSilenceMs} ms` };
-  }
-};
-
-const describeStepDown = (event: Events): LeaderLoss => {
-  switch (event.type) {
     case 'clock.jumped':
       return {
         code: 'clockJumped',
@@ -118,10 +115,30 @@ const describeStepDown = (event: Events): LeaderLoss => {
       return { code: 'commitsStalled', reason: `stepped down: ${event.reason}` };
     case 'clock.due':
       return { code: 'noQuorum', reason: 'stepped down: lost contact with a majority of voters' };
+    case 'replica.drained':
+      return { code: 'leadershipTransferred', reason: 'stepped down: on request' };
     default:
-      return { code: 'higherTerm', reason: 'stepped down: another node has begun a higher term' };
   }
+  if (!('term' in event)) {
+    const reason = `no heartbeat for ${context.timing.leaderSilenceMs} ms`;
+    return { code: 'heartbeatTimeout', reason };
+  }
+  const higherTerm = 'another node has begun a higher term';
+  if (context.leader === context.id)
+    return { code: 'higherTerm', reason: `stepped down: ${higherTerm}` };
+  if (event.type === 'election.handover' || event.type === 'election.claim')
+    return { code: 'leadershipTransferred', reason: 'the leader transfers its leadership' };
+  return event.term === context.term
+    ? { code: 'leaderSteppedDown', reason: 'the leader stepped down' }
+    : { code: 'higherTerm', reason: higherTerm };
 };
+
+/** True for a heartbeat or AppendEntries with which the known leader continues its term. */
+const isFromCurrentLeader = ({ leader, term }: Context, event: Events): boolean =>
+  (event.type === 'replica.prepare' ||
+    (event.type === 'detector.beat' && event.leader === leader)) &&
+  event.from === leader &&
+  event.term === term;
 
 /** Returns why a node without a live leader refuses a pre-vote, if it does. */
 const checkPreVote = (
@@ -185,11 +202,7 @@ export const electionSetup = setup({
     },
     isFromCurrentLeader: ({ context, event }) => {
       assertEvent(event, ['detector.beat', 'replica.prepare']);
-      return (
-        event.from === context.leader &&
-        event.term === context.term &&
-        (event.type !== 'detector.beat' || event.leader === event.from)
-      );
+      return isFromCurrentLeader(context, event);
     },
     /** True if the current leader's heartbeat shows that it has stepped down. */
     hasLeaderSteppedDown: ({ context, event }) => {
@@ -269,6 +282,7 @@ export const electionSetup = setup({
         context.voters.some(({ node, store }) => node === event.from && store === event.store)
       );
     },
+    isResigning: ({ context }) => context.resignedTerm === context.term,
     isOverdue: ({ context }) => context.isOverdue,
     isLateVote: ({ context, event }) => {
       assertEvent(event, 'election.vote');
@@ -320,7 +334,6 @@ export const electionSetup = setup({
       enqueue.assign({
         term: event.term,
         votedFor: null,
-        leader: null,
         pendingVote: null,
         isUndecided: false,
       });
@@ -340,7 +353,6 @@ export const electionSetup = setup({
     }),
     recordLeader: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, ['detector.beat', 'replica.prepare']);
-      if (context.leader === event.from) return;
       enqueue.assign({
         leader: event.from,
         lostLeader: null,
@@ -350,15 +362,17 @@ export const electionSetup = setup({
       });
       enqueue.emit({ type: 'election.elected', leader: event.from, term: context.term });
     }),
-    clearLeader: enqueueActions(({ context, event, enqueue }) => {
-      if (context.leader === null) return;
+    /**
+     * The exit action of both states that have a leader, so no transition can end a leadership
+     * without reporting it. A heartbeat re-enters its state only to reset the timeout.
+     */
+    loseLeader: enqueueActions(({ context, event, enqueue }) => {
+      if (isFromCurrentLeader(context, event)) return;
+      const { id, leader, term } = context;
       const loss = describeLeaderLoss(context, event);
-      enqueue.assign({ leader: null, lostLeader: context.leader });
-      enqueue.emit({ type: 'election.lost', term: context.term, ...loss });
-    }),
-    stepDown: enqueueActions(({ context, event, enqueue }) => {
-      enqueue.assign({ leader: null, lostLeader: null, followers: {} });
-      enqueue.emit({ type: 'election.lost', term: context.term, ...describeStepDown(event) });
+      const isMissed = leader !== id && !isSuccession(loss.code);
+      enqueue.assign({ leader: null, lostLeader: isMissed ? leader : null });
+      enqueue.emit({ type: 'election.lost', term, ...loss });
     }),
     incrementAttempt: assign({ attempt: ({ context }) => context.attempt + 1 }),
     campaignLast: assign({ lostLeader: ({ context }) => context.id, attempt: BACKOFF_MAX }),
@@ -413,7 +427,6 @@ export const electionSetup = setup({
         votedFor: context.id,
         ticket,
         granted: [],
-        leader: null,
         isUndecided: false,
       });
       enqueue.emit({ type: 'election.advanced', term });
@@ -458,7 +471,7 @@ export const electionSetup = setup({
       enqueue.emit(buildVoteResponse(context, { type: 'election.vote', to: event.from, refusal }));
     }),
     becomeLeader: enqueueActions(({ context, enqueue }) => {
-      enqueue.assign({ leader: context.id, followers: {}, rejectedPreVote: null });
+      enqueue.assign({ leader: context.id, rejectedPreVote: null });
       enqueue.emit({ type: 'election.elected', leader: context.id, term: context.term });
     }),
     recordFollowerHeartbeat: assign(({ context, event }) => {

@@ -29,7 +29,8 @@
  *   followed, and its terms are ignored. Raft rules that out, unless a store is rolled back.
  * - A stopping leader transfers leadership to a voter that has acknowledged all entries or, after a
  *   timeout, to the voter with the longest log. Under load, choosing by the latest heartbeats alone
- *   would pick a voter that lacks the last entries and cannot win.
+ *   would pick a voter that lacks the last entries and cannot win. A leader that resigns does the
+ *   same, but also steps down, so that a failed transfer ends in an ordinary election.
  *
  * The delays, guards and actions are in `election-setup.ts`.
  */
@@ -41,7 +42,7 @@ export type { Context, ElectionInput } from './election-setup.ts';
 /**
  * Raft leader election with pre-vote and leadership transfer. Elects at most one leader per term.
  * Emits `election.advanced` on a new term, `election.elected` when a leader is known, and
- * `election.lost` when the leader fails or steps down.
+ * `election.lost` whenever it stops following that leader, or stops leading.
  *
  * @example
  * ```ts
@@ -99,7 +100,7 @@ export const electionMachine = electionSetup.createMachine({
         description: 'The leader lacks committed entries: stops following it.',
         guard: 'isLeaderStale',
         target: '.follower.leaderless',
-        actions: ['recordStaleLeaders', 'clearLeader'],
+        actions: 'recordStaleLeaders',
       },
       { description: 'Records which nodes are not followed.', actions: 'recordStaleLeaders' },
     ],
@@ -173,6 +174,7 @@ export const electionMachine = electionSetup.createMachine({
   states: {
     follower: {
       description: 'Raft follower: responds to leaders and candidates.',
+      entry: assign({ followers: {} }),
       initial: 'waiting',
       states: {
         waiting: {
@@ -192,11 +194,11 @@ export const electionMachine = electionSetup.createMachine({
         },
         following: {
           description: 'Follows a live leader.',
+          exit: 'loseLeader',
           after: {
             leaderSilence: {
               description: 'Heartbeat timeout: the leader is presumed lost.',
               target: 'leaderless',
-              actions: 'clearLeader',
             },
           },
           on: {
@@ -204,20 +206,17 @@ export const electionMachine = electionSetup.createMachine({
               description: 'The failure detector suspects the leader.',
               guard: 'isAboutLeader',
               target: 'leaderless',
-              actions: 'clearLeader',
             },
             'membership.left': {
               description: 'The leader has left the membership view.',
               guard: 'isAboutLeader',
               target: 'leaderless',
-              actions: 'clearLeader',
             },
             'detector.beat': [
               {
                 description: "The leader's heartbeat shows that it stepped down.",
                 guard: 'hasLeaderSteppedDown',
                 target: 'leaderless',
-                actions: 'clearLeader',
               },
               {
                 description: 'Leader heartbeat: resets the heartbeat timeout.',
@@ -408,13 +407,14 @@ export const electionMachine = electionSetup.createMachine({
     leader: {
       description: 'Raft leader of the current term.',
       entry: ['becomeLeader', 'scheduleQuorumCheck', 'resetBackoff'],
+      exit: 'loseLeader',
       on: {
         'detector.beat': [
           {
             description: 'Heartbeat with a higher term: steps down.',
             guard: 'hasHigherTerm',
             target: 'follower.leaderless',
-            actions: ['stepDown', 'advanceTerm'],
+            actions: 'advanceTerm',
           },
           {
             description: "Records a follower's heartbeat for CheckQuorum.",
@@ -425,7 +425,7 @@ export const electionMachine = electionSetup.createMachine({
           description: 'AppendEntries with a higher term: follows the new leader.',
           guard: 'hasHigherTerm',
           target: 'follower.following',
-          actions: ['stepDown', 'advanceTerm', 'recordLeader'],
+          actions: ['advanceTerm', 'recordLeader'],
         },
         'election.poll': {
           description: 'PreVote request: a leader rejects it.',
@@ -436,13 +436,13 @@ export const electionMachine = electionSetup.createMachine({
             description: 'RequestVote with a higher term: steps down and votes.',
             guard: 'canVoteForPeer',
             target: 'follower.voting',
-            actions: ['stepDown', 'advanceTerm', 'persistVote'],
+            actions: ['advanceTerm', 'persistVote'],
           },
           {
             description: 'RequestVote with a higher term but an old log: steps down.',
             guard: 'hasHigherTerm',
             target: 'follower.leaderless',
-            actions: ['stepDown', 'advanceTerm', 'replyToVoteRequest'],
+            actions: ['advanceTerm', 'replyToVoteRequest'],
           },
           {
             description: 'RequestVote without a higher term: rejects it.',
@@ -454,7 +454,7 @@ export const electionMachine = electionSetup.createMachine({
           description: 'RequestVote response with a higher term: steps down.',
           guard: 'hasHigherTerm',
           target: 'follower.leaderless',
-          actions: ['stepDown', 'advanceTerm'],
+          actions: 'advanceTerm',
         },
         'clock.due': [
           {
@@ -466,24 +466,35 @@ export const electionMachine = electionSetup.createMachine({
             description: 'CheckQuorum failed: steps down.',
             guard: 'isQuorumCheck',
             target: 'follower.leaderless',
-            actions: ['stepDown', 'campaignLast'],
+            actions: 'campaignLast',
           },
         ],
         'progress.stalled': {
           description: 'The leader cannot commit: steps down.',
           target: 'follower.leaderless',
-          actions: ['stepDown', 'campaignLast'],
+          actions: 'campaignLast',
         },
-        'replica.drained': {
-          description: 'Leadership transfer: sends TimeoutNow to a successor.',
-          actions: 'transferLeadership',
+        'node.resigning': {
+          description: 'Asked to step down: waits for the followers to catch up.',
+          actions: assign({ resignedTerm: ({ context }) => context.term }),
         },
+        'replica.drained': [
+          {
+            description: 'Steps down on request, and sends TimeoutNow to a successor.',
+            guard: 'isResigning',
+            target: 'follower.leaderless',
+            actions: ['transferLeadership', 'campaignLast'],
+          },
+          {
+            description: 'Leadership transfer: sends TimeoutNow to a successor.',
+            actions: 'transferLeadership',
+          },
+        ],
         // The leader must step down if its clock jumps, because that clock determines when
         // scheduled greens and the read lease end.
         'clock.jumped': {
           description: 'The local clock jumped: steps down.',
           target: 'follower.leaderless',
-          actions: 'stepDown',
         },
       },
     },

@@ -76,6 +76,7 @@ export type Events =
   | InboundMessageOf<'replica.propose' | 'replica.answer' | 'detector.beat'>
   | InboundMessageOf<'merge.part'>
   | FactOf<'genesis.formed' | 'election.advanced' | 'election.elected' | 'election.lost'>
+  | FactOf<'node.resigning'>
   | FactOf<'storage.written' | 'node.stopping' | 'contract.changed' | 'enrolment.replanned'>
   | FactOf<'membership.joined' | 'membership.left'>
   | Stamped<AppendRequest>;

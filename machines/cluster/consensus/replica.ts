@@ -230,6 +230,10 @@ export const replicaMachine = replicaSetup.createMachine({
           actions: 'handleFollowerHeartbeat',
         },
         'node.stopping': { description: 'The node is stopping.', target: 'draining' },
+        'node.resigning': {
+          description: 'The leader is asked to step down.',
+          target: 'draining',
+        },
       },
     },
     /**
@@ -237,7 +241,7 @@ export const replicaMachine = replicaSetup.createMachine({
      * before the leadership transfer (Raft dissertation, section 3.10).
      */
     draining: {
-      description: 'Stopping leader: lets the followers catch up.',
+      description: 'Stopping or resigning leader: lets the followers catch up.',
       entry: 'resendUncommitted',
       initial: 'waiting',
       on: {

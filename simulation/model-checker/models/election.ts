@@ -18,7 +18,12 @@ import { recover } from '../disk-model.ts';
 import type { Bounds } from '../fault-budget.ts';
 import type { Model, StateSpaceSize } from '../model.ts';
 import { type NodeSetup, type NodeView, storeOf, type Transition } from '../node-model.ts';
-import { electionOf, leadersStepDownOnHigherTerm, votesAreUpToDate } from './protocol-rules.ts';
+import {
+  electionOf,
+  leadersAreReported,
+  leadersStepDownOnHigherTerm,
+  votesAreUpToDate,
+} from './protocol-rules.ts';
 import { votesArePersisted, votesAreStable } from './step-properties.ts';
 
 export const CLUSTER_ID = 'g';
@@ -124,6 +129,7 @@ export const electionModel = ({ nodes, termMax, ...rest }: Options): Model => ({
     votesAreStable,
     votesAreUpToDate,
     leadersStepDownOnHigherTerm,
+    leadersAreReported,
   ],
   summary,
   sometimes: { ...sometimes, ...(termMax > FIRST_TERM + 1 && sometimesInSecondTerm) },

@@ -28,6 +28,19 @@ export const leadersStepDownOnHigherTerm: StepProperty = ({ before, stimulus, af
   return `${after.local.node} receives term ${message.term} but remains leader in term ${leaderTerm}`;
 };
 
+/** A reported leader is the election's leader: the events of a step lead from one to the next. */
+export const leadersAreReported: StepProperty = ({ before, stimulus, after, events }) => {
+  if (stimulus.kind === 'crash') return undefined;
+  let reported = electionOf(before)?.leader ?? null;
+  for (const event of events) {
+    if (event.type === 'election.elected') reported = event.leader;
+    if (event.type === 'election.lost') reported = null;
+  }
+  const actual = electionOf(after)?.leader ?? null;
+  if (reported === actual) return undefined;
+  return `${after.local.node} reports ${reported ?? 'no leader'}, but follows ${actual ?? 'none'}`;
+};
+
 /**
  * Raft section 5.4.1: a voter grants its vote only if the candidate's log is at least as up to date
  * as its own log at that time.

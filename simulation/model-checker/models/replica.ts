@@ -15,7 +15,7 @@ import type { Bounds } from '../fault-budget.ts';
 import type { InitStep, Model, StateSpaceSize } from '../model.ts';
 import { type NodeSetup, type NodeView, storeOf, type Transition } from '../node-model.ts';
 import { CLUSTER_ID, createNodeInput, isWithinTermLimit, votersOf } from './election.ts';
-import { commitsOwnTerm, replicaOf } from './protocol-rules.ts';
+import { commitsOwnTerm, leadersAreReported, replicaOf } from './protocol-rules.ts';
 import {
   acksArePersisted,
   acksRespectVotes,
@@ -167,6 +167,7 @@ export const replicaModel = ({ name, title, nodes, bounds, ...options }: Options
     acksRespectVotes,
     leadersAreComplete,
     commitsOwnTerm,
+    leadersAreReported,
   ],
   summary,
   invariant: logsMatch,

@@ -46,18 +46,20 @@ interface StubState {
   readonly vote?: { term: number; votedFor: string };
   readonly lastIndex?: number;
   readonly incarnation?: number;
+  readonly leader?: string | null;
 }
 
 /** Creates a stub node with the given state. */
 const node = (
   id: string,
-  { replica, vote, lastIndex = 0, incarnation = 1 }: StubState = {},
+  { replica, vote, lastIndex = 0, incarnation = 1, leader = null }: StubState = {},
 ): ObservedNode => ({
   id,
   store: `store of ${id}`,
   incarnation,
   disk: { read: (key) => (key === 'vote' ? vote : undefined), lastIndex: () => lastIndex },
   replica: () => replica,
+  leader: () => leader,
   now: () => 0,
 });
 
@@ -222,6 +224,16 @@ test('states agree: detects different states at the same commit index', () => {
       [holds('n2', other), appended],
     ]),
   ).toEqual(['states agree']);
+});
+
+test('a reported leader is the election’s leader: detects a leader that is dropped silently', () => {
+  const [following, leaderless] = [node('n2', { leader: 'n1' }), node('n2')];
+  const lost: Emitted = { type: 'election.lost', term: 1, reason: '' };
+  const received = { type: 'election.advanced', term: 2, from: 'n3', counter: 1 } as const;
+  const check = (...steps: (readonly [ObservedNode, Emitted])[]) =>
+    findViolations([[following, elected('n1', 1)], [following, received], ...steps]);
+  expect(check([leaderless, lost], [leaderless, received])).toEqual([]);
+  expect(check([leaderless, received])).toEqual(['a reported leader is the election’s leader']);
 });
 
 test('leased reads never go back: detects a read that is older than an earlier read', () => {

@@ -29,6 +29,7 @@ const setUp = (rules: Partial<Intersection> = {}) => {
     store: id,
     incarnation: 1,
     replica: () => undefined,
+    leader: () => null,
     now: () => nowMs,
     disk: { read: () => undefined, lastIndex: () => 0 },
   });

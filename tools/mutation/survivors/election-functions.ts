@@ -12,10 +12,6 @@ export const electionFunctions = {
     'recordFollowerHeartbeat: without cannotWrite',
     'buildVoteResponse: without refusal',
   ],
-  'No test case runs the action in a state in which its own check fails.': [
-    'recordLeader: never context.leader === event.from',
-    'clearLeader: never context.leader === null',
-  ],
   'No test case has a stale leader that asks for a vote in a later term, after the node has voted.':
     [
       'checkCastVote: without request.term === term',

@@ -1,15 +1,7 @@
 /** Equivalent mutants, which behave exactly like the election machine. */
 const equivalent = {
   'Equivalent: the next candidate transition also treats the message as coming from a leader, and has the same effect.':
-    [
-      'isFromCurrentLeader: is always false',
-      'isFromCurrentLeader: without event.leader === event.from',
-      'isFromCurrentLeader: === becomes !== (3)',
-      "isFromCurrentLeader: without event.type !== 'detector.beat'",
-      'isFromCurrentLeader: !== becomes ===',
-    ],
-  'Equivalent: the check for a leader that has stepped down runs first and already excludes this heartbeat.':
-    ["isFromCurrentLeader: without event.type !== 'detector.beat' || event…"],
+    ['isFromCurrentLeader: is always false'],
   'Equivalent: this guard is always combined with another one that excludes messages from the node itself.':
     ['canGrantVote: without event.from !== context.id'],
   'Equivalent: while a vote is being persisted, a vote request of the current term is always pending. A term change exits that state.':
@@ -18,9 +10,6 @@ const equivalent = {
       'isPendingVoteValid: without context.pendingVote !== null',
       'isPendingVoteValid: without context.pendingVote.term === context.te…',
     ],
-  'Equivalent: a leader already clears its follower state when it steps down.': [
-    'becomeLeader: followers is not assigned',
-  ],
 };
 
 /** Surviving mutants of the election machine, grouped by reason. */
@@ -52,11 +41,6 @@ export const election = {
       ],
     'The mutant only makes the follower reset its election timeout, and no test case waits for the original timeout to expire.':
       [
-        'isFromCurrentLeader: without event.term === context.term',
-
-        'isFromCurrentLeader: without event.from === context.leader',
-        'isFromCurrentLeader: === becomes !==',
-        'isFromCurrentLeader: === becomes !== (2)',
         'hasLeaderSteppedDown: without event.leader !== event.from',
         'hasLeaderSteppedDown: without event.term === context.term',
         'hasLeaderSteppedDown: without event.from === context.leader',
@@ -81,9 +65,6 @@ export const election = {
         'advanceTerm: pendingVote is not assigned',
         'recordLeader: lostLeader is not assigned',
         'recordLeader: rejectedPreVote is not assigned',
-        'stepDown: leader is not assigned',
-        'stepDown: lostLeader is not assigned',
-        'stepDown: followers is not assigned',
         'grantRejectedPreVote: rejectedPreVote is not assigned',
         'becomeCandidate: granted is not assigned',
         'requestVotes: isTransfer is not assigned',
@@ -121,7 +102,6 @@ export const election = {
       'replica.diverged: .follower.leaderless becomes election.follower.voting',
       'replica.diverged: target .follower.leaderless removed',
       'replica.diverged: action recordStaleLeaders removed',
-      'replica.diverged: action clearLeader removed',
       'replica.diverged: action recordStaleLeaders removed (2)',
     ],
     'No test case has a response that only this condition would tell from another.': [
@@ -156,9 +136,7 @@ export const election = {
         'campaignLast: lostLeader is not assigned',
         'campaignLast: attempt is not assigned',
         'leader clock.due: action campaignLast removed',
-        'leader progress.stalled: follower.leaderless becomes election.leader',
         'leader progress.stalled: target follower.leaderless removed',
-        'leader progress.stalled: action stepDown removed',
         'leader progress.stalled: action campaignLast removed',
       ],
     'No test case transfers leadership while a follower cannot write.': [
@@ -169,7 +147,6 @@ export const election = {
       'election.lean: action advanceTerm removed',
       'replica.prepare: .follower.following becomes election.follower.voting',
       'replica.prepare: action advanceTerm removed',
-      'follower following detector.beat: following becomes election.follower.waiting',
     ],
   },
 };

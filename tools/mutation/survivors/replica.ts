@@ -59,7 +59,6 @@ export const replica = {
         'primary election.elected: action openTerm removed',
 
         'primary election.elected: backup becomes replica.draining.waiting',
-        'draining election.elected: backup becomes replica.catchingUp',
         'primary election.elected: target backup removed',
         'primary election.elected: action followLeader removed',
         'draining election.elected: target draining removed',

@@ -1,4 +1,5 @@
 /** Reads the events of a replay from a journal. An event uses only the lines that precede it. */
+import { isSuccession } from '../../../protocol/cluster/reason-codes.ts';
 import { appendTo } from '../../../protocol/collections.ts';
 import type { JournalLine, LogTail } from '../../../protocol/journal/journal.ts';
 import { addReasonCode } from '../../../protocol/journal/reason-texts.ts';
@@ -187,6 +188,7 @@ class EventReader {
     }
     if (event.type !== 'election.lost') return [];
     const { term, code } = event;
+    if (node.leader !== id && isSuccession(code)) return [];
     const suspicion = code === 'leaderSuspected' ? this.#leaderSuspicions.get(id) : undefined;
     const kind = node.leader === id ? 'stepDown' : 'leaderLost';
     return [{ kind, peer: node.leader, term, code, ...suspicion }];

@@ -66,6 +66,7 @@ const REASONS: Readonly<Record<NonNullable<ReplayEvent['code']>, string>> = {
   heartbeatTimeout: 'the timeout for its heartbeats has run out',
   leaderSteppedDown: 'its heartbeat shows that it has stepped down',
   leaderStale: 'it lacks committed entries',
+  leadershipTransferred: 'the leadership is being transferred',
   higherTerm: 'it has learnt of a newer term',
   noQuorum: 'it no longer hears from a majority of the voters',
   commitsStalled: 'its entries do not get committed',

@@ -123,6 +123,7 @@ const leadershipTransfers = [
   [report('a', { cannotWrite: true }), report('c', {}), drain(['a'])],
   [report('a', { store: 'other' }), drain([])],
   [report('a', { term: 1 })],
+  [report('a', {}), receive({ type: 'node.resigning' }), drain(['a'])],
 ].map((moves) => [...becomesLeader, ...moves]);
 
 const leaderIsStale = receive({ type: 'replica.diverged', leaders: ['a'] });

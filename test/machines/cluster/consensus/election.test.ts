@@ -193,7 +193,7 @@ describe('a follower', () => {
       proves: 'grants a vote request that is part of a leadership transfer (thesis 3.10)',
       given,
       when: claim('c', 3, OURS, true),
-      emits: [outputs.advanced(3), outputs.write(1, 3, 'c')],
+      emits: [outputs.lost(2), outputs.advanced(3), outputs.write(1, 3, 'c')],
       state: VOTING,
     },
     {
@@ -207,7 +207,7 @@ describe('a follower', () => {
       proves: 'campaigns immediately when the leader transfers leadership to it (thesis 3.10)',
       given,
       when: receivedFrom('a', { type: 'election.handover', term: 2 }),
-      emits: [outputs.advanced(3), outputs.write(1, 3, 'b')],
+      emits: [outputs.lost(2), outputs.advanced(3), outputs.write(1, 3, 'b')],
       state: { candidate: 'writing' },
       context: { leader: null },
     },
@@ -277,7 +277,7 @@ describe('a follower', () => {
       proves: 'immediately follows the leader of a newer term (section 5.1)',
       given,
       when: prepare('c', 4),
-      emits: [outputs.advanced(4), outputs.elected('c', 4)],
+      emits: [outputs.lost(2), outputs.advanced(4), outputs.elected('c', 4)],
       state: FOLLOWING,
     },
     {
