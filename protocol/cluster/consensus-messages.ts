@@ -269,6 +269,17 @@ export const consensusMessages = {
     readBy: 'the replicated actor',
     payload: Type.Object({ batch: required(batchSchema, 'The events, with their numbers.') }),
   },
+  'member.events': {
+    scope: 'group',
+    from: 'a member of an application’s cluster',
+    to: 'another member',
+    via: 'one',
+    when: 'Sent when the application has events for that member, at most every 5 ms, and never repeated.',
+    readBy: '`clusterMember`, which drops it if one with a higher `counter` has arrived',
+    payload: Type.Object({
+      events: required(Type.Array(Type.String()), 'The events in order, each as JSON text.'),
+    }),
+  },
   'lease.renew': {
     scope: 'group',
     from: 'the leader',

@@ -1,7 +1,10 @@
 /** Wraps a member of an application's cluster as actor logic, for a machine to invoke. */
-import { type CallbackActorLogic, createActor, type EventObject, fromCallback } from 'xstate';
+import { type AnyEventObject, type CallbackActorLogic, createActor, fromCallback } from 'xstate';
+import { realClock } from '../../actors/bus/clock.ts';
 import { placeMember } from '../../actors/node/member-host.ts';
+import type { ClusterRequest } from '../../protocol/cluster/application-events.ts';
 import { type JoinClusterOptions, startMember } from './join-cluster.ts';
+import { MemberExchange } from './member-exchange.ts';
 import { memberRoleMachine } from './member-role.ts';
 import { runMember } from './member-run.ts';
 
@@ -12,9 +15,11 @@ export interface ClusterMemberInput extends Omit<JoinClusterOptions, 'cluster' |
 }
 
 /**
- * Actor logic that is a member of an application's cluster while it runs, and sends its parent each
- * {@link ClusterEvent}. A failure is the event `cluster.failed`, not an error. Stopping the actor
- * starts the departure, and a new actor with the same id waits until that has ended.
+ * Actor logic that is a member of an application's cluster while it runs. It sends its parent each
+ * `ClusterEvent`, and accepts each {@link ClusterRequest}.
+ *
+ * A failure is the event `cluster.failed`, not an error. Stopping the actor starts the departure,
+ * and a new actor with the same id waits until that has ended.
  *
  * @example
  * ```ts
@@ -26,27 +31,33 @@ export interface ClusterMemberInput extends Omit<JoinClusterOptions, 'cluster' |
  * });
  * ```
  */
-export const clusterMember: CallbackActorLogic<EventObject, ClusterMemberInput> = fromCallback(
-  ({ input: given, self, sendBack }) => {
-    const { options: input, host } = placeMember(self, given);
-    const { cluster, id, inspect, onError = console.error } = input;
-    const key = JSON.stringify([cluster, id]);
-    const role = createActor(memberRoleMachine, { input: { id }, ...(inspect && { inspect }) });
-    role.on('*', sendBack);
-    role.start();
-    let isStopped = false;
-    const onFailed = (reason: string) => {
-      sendBack({ type: 'cluster.failed', reason });
-      onError(reason);
-    };
-    const onEvent: JoinClusterOptions['onEvent'] = (event) => isStopped || role.send(event);
-    const start = () => startMember({ ...input, onEvent }, onFailed, host);
-    const leave = runMember(key, start, onFailed, host.clock);
-    return () => {
-      isStopped = true;
-      role.send({ type: 'node.stopping' });
-      role.stop();
-      leave();
-    };
-  },
-);
+export const clusterMember: CallbackActorLogic<
+  ClusterRequest<AnyEventObject>,
+  ClusterMemberInput
+> = fromCallback(({ input: given, self, sendBack, receive }) => {
+  const { options: input, host } = placeMember(self, given);
+  const { cluster, id, inspect, onError = console.error } = input;
+  const { clock = realClock } = host;
+  const role = createActor(memberRoleMachine, { input: { id }, ...(inspect && { inspect }) });
+  const isTakingOffice = () => role.getSnapshot().matches('elected');
+  const exchange = new MemberExchange({ id, clock, sendBack, onError, isTakingOffice });
+  role.on('*', (event) => exchange.report(event));
+  receive((request) => exchange.handle(request));
+  role.start();
+  let isStopped = false;
+  const onFailed = (reason: string) => {
+    exchange.report({ type: 'cluster.failed', reason });
+    onError(reason);
+  };
+  const onEvent: JoinClusterOptions['onEvent'] = (event) => isStopped || role.send(event);
+  const start = () =>
+    startMember({ ...input, onEvent, onCreated: (node) => exchange.attach(node) }, onFailed, host);
+  const leave = runMember(JSON.stringify([cluster, id]), start, onFailed, clock);
+  return () => {
+    isStopped = true;
+    exchange.close();
+    role.send({ type: 'node.stopping' });
+    role.stop();
+    leave();
+  };
+});

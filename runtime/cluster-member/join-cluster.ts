@@ -85,8 +85,8 @@ export interface JoinClusterOptions
   /** The multicast address and the ports of the application's own cluster. */
   readonly discovery?: Partial<Discovery>;
   /**
-   * Receives the node's local events, such as `membership.joined` and `election.elected`. If that
-   * names this member, `election.lost` follows when it no longer leads, also if it stops or fails.
+   * Receives the node's local events, such as `membership.joined` and `election.elected`. The
+   * latter is followed by `election.lost`, also if this member stops, restarts or fails.
    */
   readonly onEvent?: (event: Fact) => void;
   /**
@@ -100,10 +100,9 @@ export interface JoinClusterOptions
 
 interface MemberOptions extends JoinClusterOptions {
   /** Set for the member of a replicated actor, whose cluster never merges or starts afresh. */
-  readonly replication?: {
-    readonly founders: number;
-    readonly onCreated: (node: GreenwaveNode) => void;
-  };
+  readonly replication?: { readonly founders: number };
+  /** Called before each incarnation starts. */
+  readonly onCreated?: (node: GreenwaveNode) => void;
 }
 
 const KEY_ADVICE =
@@ -165,7 +164,7 @@ export const startMember = async (
   const events = createMemberEvents({ id, onEvent: options.onEvent, onError });
   const inspector = options.inspect && toObserver(options.inspect);
   const fail = (reason: string) => {
-    events.endLeadership();
+    events.loseLeader();
     // Deferred until the bus is idle. The store and the sockets are then free for another attempt.
     queueMicrotask(async () => {
       const { currentNode, stop } = await started;
@@ -204,13 +203,13 @@ export const startMember = async (
       ...(store.isSubstitute && store.isVolatile && { isObserver: true }),
       onSupervisorCreated: (created) => {
         supervisor = created;
-        created.subscribe({ complete: events.endLeadership, error: events.endLeadership });
+        created.subscribe({ complete: events.loseLeader, error: events.loseLeader });
       },
       ...(inspector?.next && { inspect: inspector.next }),
     }),
     onCreated: (node, io) => {
       events.forgetPeers();
-      replication?.onCreated(node);
+      options.onCreated?.(node);
       node.watch(events.forward);
       if (!isObserver)
         applyMemberRules(node, {

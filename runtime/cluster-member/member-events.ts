@@ -1,6 +1,6 @@
 /**
  * Passes the events of a member's successive incarnations on to the application. An incarnation that
- * ends reports nothing more, so what it has begun is ended here: its leadership and its peers.
+ * ends reports nothing more, so what it has begun is ended here: its leader and its peers.
  */
 import type { Emitted, Fact } from '../../protocol/cluster/event.ts';
 import { facts } from '../../protocol/cluster/local-events.ts';
@@ -17,12 +17,12 @@ const isReported = (event: { readonly type: string }): event is Fact =>
 
 export const createMemberEvents = ({ id, onEvent, onError }: Listeners) => {
   const peers = new Set<string>();
-  let ledTerm: number | undefined;
+  let elected: { readonly leader: string; readonly term: number } | undefined;
   const report = (event: Fact) => {
     if (event.type === 'membership.joined') peers.add(event.peer);
     if (event.type === 'membership.left') peers.delete(event.peer);
-    if (event.type === 'election.elected') ledTerm = event.leader === id ? event.term : undefined;
-    if (event.type === 'election.lost') ledTerm = undefined;
+    if (event.type === 'election.elected') elected = event;
+    if (event.type === 'election.lost') elected = undefined;
     try {
       onEvent?.(event);
     } catch (error) {
@@ -30,16 +30,20 @@ export const createMemberEvents = ({ id, onEvent, onError }: Listeners) => {
       onError(`onEvent failed on ${event.type}: ${error instanceof Error ? error.stack : error}`);
     }
   };
-  const endLeadership = () => {
-    if (ledTerm === undefined) return;
-    report({ type: 'election.lost', term: ledTerm, reason: `${id} is stopping or restarting` });
+  const loseLeader = () => {
+    if (!elected) return;
+    report({
+      type: 'election.lost',
+      term: elected.term,
+      reason: `${id} is stopping or restarting`,
+    });
   };
   return {
-    endLeadership,
+    loseLeader,
     forward: (event: Emitted) => {
       if (isReported(event)) report(event);
       // A stopping leader accepts no more commands, and its successor may start at once.
-      if (event.type === 'node.stopping') endLeadership();
+      if (event.type === 'node.stopping' && elected?.leader === id) loseLeader();
     },
     /** A new incarnation reports the members that it finds, but not those that it has lost. */
     forgetPeers: () => {

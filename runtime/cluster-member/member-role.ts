@@ -4,18 +4,8 @@
  * (Raft, section 8). Until then, a later term may still replace it without knowing of it.
  */
 import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
+import type { RoleEvent } from '../../protocol/cluster/application-events.ts';
 import type { Fact } from '../../protocol/cluster/event.ts';
-
-/** The events that {@link clusterMember} sends to its parent. */
-export type ClusterEvent =
-  /** This member leads, and has committed. `term` grows within the cluster that has the id `cluster`. */
-  | { type: 'cluster.leading'; cluster: string; term: number }
-  /** This member does not lead. `leader` is null while it knows no leader. */
-  | { type: 'cluster.following'; leader: string | null }
-  /** The sorted ids of the members that this one can reach, including its own. */
-  | { type: 'cluster.membersChanged'; members: readonly string[] }
-  /** This member could not join, or has stopped for good. Invoke the actor again to retry. */
-  | { type: 'cluster.failed'; reason: string };
 
 interface Context {
   readonly id: string;
@@ -29,7 +19,7 @@ export const memberRoleMachine = setup({
     input: { id: string };
     context: Context;
     events: Fact;
-    emitted: ClusterEvent;
+    emitted: RoleEvent;
   },
   guards: {
     isSelfElected: ({ context, event }) => {

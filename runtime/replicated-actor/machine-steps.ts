@@ -17,7 +17,7 @@ import {
   setup,
 } from 'xstate';
 import { messageOf } from '../../protocol/error-message.ts';
-import { checkState } from './json-value.ts';
+import { checkState } from '../cluster-member/json-value.ts';
 import {
   type Activities,
   listActiveNodes,

@@ -66,12 +66,14 @@ export const connect = (
         {
           ...options,
           onEvent: (event) => isClosed || role.send(event),
-          replication: { founders: expect, onCreated },
+          replication: { founders: expect },
+          onCreated,
         },
         listeners.onFailed,
         system,
       ),
     listeners.onFailed,
+    system.clock,
   );
   return {
     send: (message, to) => node?.send(message, to),

@@ -7,7 +7,7 @@ import {
   VALUE_BYTES_MAX,
 } from '../../protocol/cluster/replicated-actor.ts';
 import { messageOf } from '../../protocol/error-message.ts';
-import { checkEvent } from './json-value.ts';
+import { checkEvent } from '../cluster-member/json-value.ts';
 
 export const QUEUE_EVENTS_MAX = 10_000;
 const QUEUE_BYTES_MAX = 32_000_000;

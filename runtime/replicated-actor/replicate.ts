@@ -13,6 +13,7 @@ import type {
   SnapshotFrom,
 } from 'xstate';
 import { realClock } from '../../actors/bus/clock.ts';
+import { placeMember } from '../../actors/node/member-host.ts';
 import { COMMIT_TIMEOUT_MS } from '../../actors/requests/command-submitter.ts';
 import { ConfigError, type Problem } from '../../protocol/assert.ts';
 import type { HostSystem } from '../host/node-host.ts';
@@ -108,12 +109,14 @@ const toSnapshot = (
 export const createReplicatedLogic = <Machine extends AnyStateMachine>(
   machine: Machine,
   { migrate }: ReplicateOptions,
-  system: HostSystem,
+  defaults: HostSystem,
 ): ReplicatedLogic<Machine> => {
-  const { clock = realClock, wall = Date.now } = system;
   const initialise = (scope: AnyActorScope, input: Input | undefined): Snapshot => {
     assertOptions(input);
     const { self } = scope;
+    const { options: member, host } = placeMember(self, input);
+    const system = { ...defaults, ...host };
+    const { clock = realClock, wall = Date.now } = system;
     const steps = new MachineSteps(machine, scope, wall);
     const { snapshot } = steps.start(input.input).state;
     const instance: Instance = {
@@ -128,8 +131,8 @@ export const createReplicatedLogic = <Machine extends AnyStateMachine>(
         clock,
         wall,
         input: input.input,
-        member: input,
-        onError: input.onError ?? console.error,
+        member,
+        onError: member.onError ?? console.error,
         onUpdate: (update) => {
           instance.update = update;
           self.send(UPDATED);

@@ -34,8 +34,13 @@ export interface SimulateClusterOptions<Root> {
 export class SeedError extends Error {
   override readonly name = 'SeedError';
   readonly seed: number;
+  /** Private, so that a printed error stays short. */
+  readonly #history: readonly string[];
+
   /** All faults and warnings of the run. The message has only the last ones. */
-  readonly history: readonly string[];
+  get history(): readonly string[] {
+    return this.#history;
+  }
 
   constructor(run: Pick<ClusterRun<RootActor>, 'seed' | 'now' | 'history'>, cause: unknown) {
     const { seed, history } = run;
@@ -46,7 +51,7 @@ export class SeedError extends Error {
     ];
     super(lines.join('\n'), { cause });
     this.seed = seed;
-    this.history = history;
+    this.#history = history;
   }
 }
 
