@@ -186,7 +186,7 @@ export const buildSuite = (
   const { bus, fakeGlobals, masked } = domain;
   return {
     words: {
-      format: bus ? 2 : 3,
+      format: bus ? 2 : 4,
       ...(bus && { bus }),
       ...(fakeGlobals && { fakeGlobals }),
       ...(masked && { masked }),

@@ -7,7 +7,7 @@
 
 import { canonicalText } from '../../protocol/canonical-text.ts';
 import { digestOf } from '../../protocol/digest.ts';
-import { isActor, isPlainObject, toPlainValue } from './plain-value.ts';
+import { exactText, isActor, isPlainObject, toPlainValue } from './plain-value.ts';
 
 /** A value is large if it has more fields and elements than this, apart from its large parts. */
 const PARTS_MAX = 1000;
@@ -62,7 +62,7 @@ const reduce = (value: unknown, ancestors: Set<object>): number => {
   ancestors.delete(value);
   if (count <= PARTS_MAX) return count;
   // The inside of a library's object often differs between runs, so only data gets a digest.
-  const text = isData(value) && canonicalText(toPlainValue(value, { summarise: findSummary }));
+  const text = isData(value) && exactText(toPlainValue(value, { summarise: findSummary }));
   const summary = text ? { type, digest: digestOf(text) } : { type };
   summaries.set(value, summary);
   if (text) sizes.set(summary, text.length);

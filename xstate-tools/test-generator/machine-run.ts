@@ -43,8 +43,11 @@ export type Move =
 
 /** How a machine is run and how its steps are described. A test file records these settings. */
 export interface RunSettings {
-  /** The table format. Format 3 groups the events without effect, and reads the context's getters. */
-  readonly format: 2 | 3;
+  /**
+   * The table format. Format 3 groups the events without effect, and reads the context's getters.
+   * Format 4 also tells apart the context values that JSON writes alike, such as null and undefined.
+   */
+  readonly format: 2 | 3 | 4;
   /** See `Alphabet.bus`. */
   readonly bus?: boolean;
   /** See `Alphabet.fakeGlobals`. */
@@ -83,6 +86,7 @@ export class MachineRun {
   readonly globals: FakeGlobals | undefined;
   readonly hasBus: boolean;
   readonly groupsIgnoredEvents: boolean;
+  readonly isExact: boolean;
   /** True once a large value has been summarised, so that a replay needs that setting too. */
   hasSummarised = false;
   readonly #summarises: boolean;
@@ -94,8 +98,9 @@ export class MachineRun {
   readonly delayNames: ReadonlyMap<string, string>;
 
   constructor(machine: AnyStateMachine, settings: RunSettings, { isInstrumented = true } = {}) {
-    this.groupsIgnoredEvents = settings.format === 3;
-    this.#readsHiddenFields = settings.format === 3;
+    this.groupsIgnoredEvents = settings.format >= 3;
+    this.#readsHiddenFields = settings.format >= 3;
+    this.isExact = settings.format >= 4;
     this.#summarises = settings.summarises === true;
     this.#largeValues = isInstrumented ? new Map() : undefined;
     this.#masked = settings.masked ?? [];
@@ -149,9 +154,9 @@ export class MachineRun {
   }
 
   /** Converts a value to plain data. */
-  toPlain(value: unknown, { readsHiddenFields = false } = {}): unknown {
+  toPlain(value: unknown, { readsHiddenFields = false, namesFunctions = false } = {}): unknown {
     if (this.#summarises) findLargeValues(value);
-    return toPlainValue(value, { readsHiddenFields, summarise: this.#summarise });
+    return toPlainValue(value, { readsHiddenFields, namesFunctions, summarise: this.#summarise });
   }
 
   readonly #summarise = (value: unknown): object | undefined => {
@@ -214,7 +219,7 @@ export class MachineRun {
   ): RunState {
     const { hasBus } = this;
     const { nowMs } = origin;
-    const options = { readsHiddenFields: this.#readsHiddenFields };
+    const options = { readsHiddenFields: this.#readsHiddenFields, namesFunctions: this.isExact };
     const mask = (value: unknown) => maskFields(value, this.#masked);
     const isSameContext =
       isIntact && origin.snapshot && snapshot.context === origin.snapshot.context;

@@ -8,16 +8,16 @@ import { isRecord } from '../../protocol/json.ts';
 import { toStatePaths } from './chart-elements.ts';
 import type { Statement, Timer } from './effects.ts';
 import type { MachineRun, RunState } from './machine-run.ts';
+import { exactText, readField } from './plain-value.ts';
+import { formatOutcomeValue } from './value-text.ts';
 
 export interface Outcome {
   /** The paths of the states that were entered. Empty if the state did not change. */
   readonly entered: readonly string[];
   /** The emitted and sent events, custom actions and other effects, in order. */
   readonly statements: readonly Statement[];
-  /**
-   * The changed context fields by path, such as `peers.a.atMs`. A removed field has the value null.
-   */
-  readonly contextChanges: Readonly<Record<string, unknown>>;
+  /** The new values of the changed context fields as text, by path, such as `peers.a.atMs`. */
+  readonly contextChanges: Readonly<Record<string, string>>;
   /**
    * The changed timers by name: the remaining time in milliseconds for a timer that started, or
    * null for a timer that ended.
@@ -27,22 +27,23 @@ export interface Outcome {
 }
 
 /** Returns the fields of `after` that differ from `before`, keyed by dotted path. */
-const diffFields = (before: unknown, after: unknown, pathPrefix = ''): Record<string, unknown> => {
-  const [oldFields, newFields] = [isRecord(before) ? before : {}, isRecord(after) ? after : {}];
-  const changed = [...new Set([...Object.keys(oldFields), ...Object.keys(newFields)])].filter(
-    (key) =>
-      oldFields[key] !== newFields[key] &&
-      canonicalText(oldFields[key]) !== canonicalText(newFields[key]),
-  );
-  return Object.fromEntries(
-    changed.flatMap((key) => {
-      const isNested = isRecord(oldFields[key]) && isRecord(newFields[key]);
-      const path = `${pathPrefix}${key}`;
-      return isNested
-        ? Object.entries(diffFields(oldFields[key], newFields[key], `${path}.`))
-        : [[path, newFields[key] ?? null]];
-    }),
-  );
+const diffFields = (
+  { isExact }: MachineRun,
+  before: unknown,
+  after: unknown,
+): Outcome['contextChanges'] => {
+  const read = (owner: object, key: string) =>
+    isExact ? readField(owner, key) : Reflect.get(owner, key);
+  const toText = isExact ? exactText : canonicalText;
+  const diff = (oldFields: object, newFields: object, prefix: string): [string, string][] =>
+    [...new Set([...Object.keys(oldFields), ...Object.keys(newFields)])].flatMap((key) => {
+      const [oldValue, value] = [read(oldFields, key), read(newFields, key)];
+      if (Object.is(oldValue, value) || toText(oldValue) === toText(value)) return [];
+      return isRecord(oldValue) && isRecord(value)
+        ? diff(oldValue, value, `${prefix}${key}.`)
+        : [[`${prefix}${key}`, formatOutcomeValue(value, { isExact })]];
+    });
+  return Object.fromEntries(diff(isRecord(before) ? before : {}, isRecord(after) ? after : {}, ''));
 };
 
 /** Names the timer of a delayed transition. Returns undefined for other timers. */
@@ -71,7 +72,7 @@ export const computeOutcome = (run: MachineRun, before: RunState, after: RunStat
   return {
     entered: statesOf(after).filter((path) => !previousStates.includes(path)),
     statements: after.statements,
-    contextChanges: diffFields(before.context, after.context),
+    contextChanges: diffFields(run, before.context, after.context),
     delayChanges: diffDelays(run, before.timers, after),
     ...(after.throws !== undefined && { throws: after.throws }),
   };
@@ -84,6 +85,10 @@ export const computeOutcome = (run: MachineRun, before: RunState, after: RunStat
 export const computeStartOutcome = (run: MachineRun, input: unknown, first: RunState): Outcome => ({
   entered: statesOf(first),
   statements: first.statements,
-  contextChanges: diffFields(run.hasBus ? input : run.toPlain(input), first.context),
+  contextChanges: diffFields(
+    run,
+    run.hasBus ? input : run.toPlain(input, { namesFunctions: run.isExact }),
+    first.context,
+  ),
   delayChanges: diffDelays(run, [], first),
 });

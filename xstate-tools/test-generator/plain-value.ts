@@ -49,13 +49,15 @@ const readHiddenFields = (value: object): object => {
 interface ConvertOptions {
   /** If true, instances without public fields are described by their getters or entries. */
   readonly readsHiddenFields?: boolean;
+  readonly namesFunctions?: boolean;
   /** Returns a replacement for a value that is too large to convert. */
   readonly summarise?: (value: unknown) => object | undefined;
 }
 
 /** `visited` holds the ancestors of the value, and every class instance converted so far. */
 const convert = (value: unknown, visited: Set<object>, options: ConvertOptions): unknown => {
-  if (typeof value === 'function') return { type: 'function' };
+  if (typeof value === 'function')
+    return { type: 'function', ...(options.namesFunctions && { name: value.name }) };
   const summary = options.summarise?.(value);
   if (summary) return summary;
   if (typeof value !== 'object' || value === null) return value;
@@ -101,6 +103,29 @@ const convertInstance = (value: object, convertChild: Convert): object => {
 
 export const toPlainValue = (value: unknown, options: ConvertOptions = {}): unknown =>
   convert(value, new Set(), options);
+
+/** Stands for a field or an element that does not exist, as opposed to one that is undefined. */
+export const ABSENT = Symbol('absent');
+
+export const readField = (owner: object, key: string | number): unknown =>
+  Object.hasOwn(owner, key) ? Reflect.get(owner, key) : ABSENT;
+
+/** Writes a value that is no object and no string, so that different values get different texts. */
+export const formatScalar = (value: unknown): string => {
+  if (value === ABSENT) return '(absent)';
+  if (typeof value === 'bigint') return `${value}n`;
+  return Object.is(value, -0) ? '-0' : String(value);
+};
+
+/** Like `canonicalText`, but also tells apart -0 and 0, 1n and 1, and undefined and absent. */
+export const exactText = (value: unknown): string => {
+  if (typeof value === 'string') return JSON.stringify(value);
+  if (typeof value !== 'object' || value === null) return formatScalar(value);
+  if (Array.isArray(value))
+    return `[${Array.from(value, (_, k) => exactText(readField(value, k))).join()}]`;
+  const keys = Object.keys(value).sort();
+  return `{${keys.map((key) => `${key}:${exactText(readField(value, key))},`).join('')}}`;
+};
 
 /** Replaces the values of the named fields in plain data. An unset field stays recognisable. */
 export const maskFields = (value: unknown, names: readonly string[]): unknown => {

@@ -6,6 +6,7 @@ import type { AnyStateMachine } from 'xstate';
 import { messageOf } from '../../protocol/error-message.ts';
 import { createBusEvents } from './bus-events.ts';
 import { createChartEvents } from './chart-events.ts';
+import { addClusterEvents } from './cluster-events.ts';
 import type { EventDomain } from './event-domain.ts';
 import { countNewlySummarised } from './large-values.ts';
 import { hasEnded, MachineRun, type Move, nextTimer, type RunState } from './machine-run.ts';
@@ -99,7 +100,7 @@ export class SearchContext {
     assertSupportedXState(machine, name);
     this.#subject = subject;
     this.run = new MachineRun(machine, {
-      format: bus ? 2 : 3,
+      format: bus ? 2 : 4,
       bus,
       masked,
       summarises: summarises && !bus,
@@ -109,11 +110,12 @@ export class SearchContext {
     const size = Math.floor(this.run.machine.transitions.length / TRANSITIONS_PER_FRACTION);
     const fraction = bus ? 1 : Math.min(Math.max(size, 1), FRACTION_MAX);
     this.stepsMax = domain.stepsMax ?? Math.floor(STEPS_MAX / fraction);
+    const extended = addClusterEvents(machine, domain);
     this.#listEvents = bus
       ? createBusEvents(name, machine, domain)
-      : createChartEvents(machine, domain, recordIncomplete(listVariations, this.partlyCombined));
+      : createChartEvents(machine, extended, recordIncomplete(listVariations, this.partlyCombined));
     const varyFurther = recordIncomplete(listFurtherVariations, this.overCombinationLimit);
-    this.#listCombinedEvents = createChartEvents(machine, domain, varyFurther);
+    this.#listCombinedEvents = createChartEvents(machine, extended, varyFurther);
   }
 
   start(start: string): RunState {

@@ -3,51 +3,17 @@
  * = 0` means that the machine enters `open`, emits `motor.up` and sets `paid` to 0. Tests compare
  * rows as text, and parse only the input name at the start of each row.
  */
-import { digestOf } from '../../protocol/digest.ts';
 import type { Outcome } from './outcome.ts';
+import { formatKey, formatOutcomeValue } from './value-text.ts';
 
-/** Maximum length of a formatted value. A longer value is replaced by its length and digest. */
-const VALUE_CHARS_MAX = 300;
 const WIDTH = 100;
 const ROW_INDENT = '  ';
 const PART_INDENT = '    ';
 const CONTINUATION_INDENT = '      ';
 
-/** Matches strings that can be written without quotes. */
-const UNQUOTED_PATTERN = /^[\w*/.:-]+( [\w*/.:-]+)*$/;
-const NON_STRING_LITERAL_PATTERN = /^(true|false|null|-?\d+(\.\d+)?)$/;
-
-/** Escapes line breaks, which would start a new row. */
-const formatKey = (key: string): string => (/[\r\n]/.test(key) ? JSON.stringify(key) : key);
-
-const stringify = (value: unknown): string => {
-  if (typeof value === 'string') {
-    return UNQUOTED_PATTERN.test(value) && !NON_STRING_LITERAL_PATTERN.test(value)
-      ? value
-      : JSON.stringify(value);
-  }
-  if (typeof value !== 'object' || value === null) return String(value ?? null);
-  if (Array.isArray(value)) return `[${value.map(stringify).join(', ')}]`;
-  const { type, ...rest } = value as Readonly<Record<string, unknown>>;
-  const [name, shown] = typeof type === 'string' ? [type, rest] : ['', value];
-  const fields = Object.entries(shown).flatMap(([key, field]) =>
-    field === undefined ? [] : [`${formatKey(key)}: ${stringify(field)}`],
-  );
-  if (fields.length === 0) return name || '{}';
-  return `${name}${name && ' '}{${fields.join(', ')}}`;
-};
-
-export const formatOutcomeValue = (value: unknown): string => {
-  const text = stringify(value);
-  if (text.length <= VALUE_CHARS_MAX) return text;
-  const { type } = (value ?? {}) as { readonly type?: unknown };
-  const name = typeof type === 'string' ? `${type} of ` : '';
-  return `${name}${text.length} characters, digest ${digestOf(text)}`;
-};
-
 const outcomeParts = ({ statements, contextChanges, delayChanges, throws }: Outcome): string[] => {
   const assignments = Object.entries(contextChanges).map(
-    ([path, value]) => `${formatKey(path)} = ${formatOutcomeValue(value)}`,
+    ([path, text]) => `${formatKey(path)} = ${text}`,
   );
   const delays = Object.entries(delayChanges).map(([name, ms]) =>
     ms === null ? `no ${name}` : `${name} in ${ms} ms`,

@@ -131,7 +131,7 @@ export const renderTable = (
  * @throws If the definitions have no format, or a move is not a defined event, `wait` or `stall N`.
  * @example
  * ```ts
- * const definitions = { format: 3, starts, events } as const;
+ * const definitions = { format: 4, starts, events } as const;
  * const actual = retold(barrierMachine, definitions, { given: 'a barrier', table });
  * expect(actual).toBe(table);
  * ```

@@ -3,7 +3,8 @@ import type { AnyMachineSnapshot, AnyStateNode, EventObject } from 'xstate';
 import { listStateNodes, pathOf, toStatePaths } from './chart-elements.ts';
 import { ROUTE_EVENT } from './chart-events.ts';
 import { toPlainValue } from './plain-value.ts';
-import { formatOutcomeValue, formatStates } from './table-text.ts';
+import { formatStates } from './table-text.ts';
+import { formatOutcomeValue } from './value-text.ts';
 
 /** An event that XState creates: the start, a delayed transition or the result of a child. */
 export interface InternalEvent {
