@@ -22,6 +22,8 @@ const testedSources = [
   ...libraryExamples.map(({ source }) => source),
   ...projectSources,
   ...tutorialSources,
+  // `test/e2e/scheduler-tutorial.ci.test.ts` runs them.
+  ...blocksOf('docs/start/replicated-scheduler.md', 'js'),
   // `test/e2e/replicated-actor.ci.test.ts` runs it.
   blocksOf('docs/reference/replicated-actor.md', 'js')[0],
 ];
