@@ -364,7 +364,10 @@ describe('every event', () => {
   addReceiver('storage', storageEvents);
   const known = [...Object.keys(messages), ...Object.keys(facts), ...REQUESTS];
   const sentTypes = new Set(
-    within('machines', 'actors').flatMap(({ code }) =>
+    [
+      ...within('machines', 'actors'),
+      readSource('runtime/cluster-member/member-exchange.ts', 'runtime'),
+    ].flatMap(({ code }) =>
       [...code.matchAll(/type: '([a-z]+\.[a-zA-Z]+)'/g)].map(([, type]) => type),
     ),
   );

@@ -269,7 +269,7 @@ export const consensusMessages = {
     readBy: 'the replicated actor',
     payload: Type.Object({ batch: required(batchSchema, 'The events, with their numbers.') }),
   },
-  'member.events': {
+  'node.events': {
     scope: 'group',
     from: 'a member of an application’s cluster',
     to: 'another member',

@@ -51,7 +51,7 @@ export class Mailbox {
   }
 
   /** Returns false for a batch that is older than one that has already arrived. */
-  accept({ from, incarnation, counter = 0 }: InboundMessageOf<'member.events'>): boolean {
+  accept({ from, incarnation, counter = 0 }: InboundMessageOf<'node.events'>): boolean {
     const latest = this.#latest.get(from);
     if (latest && (incarnation - latest.incarnation || counter - latest.counter) <= 0) return false;
     this.#latest.delete(from);

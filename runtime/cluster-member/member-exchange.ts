@@ -61,7 +61,7 @@ export class MemberExchange {
     this.#options = options;
     this.#mailbox = new Mailbox(options.clock, (to, events) => {
       if (to === options.id) this.#receive(to, events);
-      else this.#node?.send({ type: 'member.events', events }, to);
+      else this.#node?.send({ type: 'node.events', events }, to);
     });
   }
 
@@ -69,7 +69,7 @@ export class MemberExchange {
   attach(node: GreenwaveNode): void {
     this.#node = node;
     node.watch((event: BusEvent) => {
-      if (event.type === 'member.events' && this.#mailbox.accept(event))
+      if (event.type === 'node.events' && this.#mailbox.accept(event))
         this.#receive(event.from, event.events);
     });
   }

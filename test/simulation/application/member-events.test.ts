@@ -153,7 +153,7 @@ test('an unknown event is reported', () =>
 test('a batch that a later one has overtaken is dropped', () => {
   const mailbox = new Mailbox(realClock, () => {});
   const batch = {
-    type: 'member.events' as const,
+    type: 'node.events' as const,
     events: [],
     from: 'a',
     group: 'g',
