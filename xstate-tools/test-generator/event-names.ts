@@ -2,7 +2,9 @@
  * Assigns names to example events. The first event of a type is named by its type alone. Later
  * events also list the fields in which they differ from the first.
  */
+
 import { canonicalText } from '../../protocol/canonical-text.ts';
+import { memoise } from '../../protocol/memoise.ts';
 import { serialiseValue } from './large-values.ts';
 import type { MachineEvent } from './machine-run.ts';
 import { toPlainValue } from './plain-value.ts';
@@ -26,14 +28,15 @@ export class EventNames {
   readonly #firstByType = new Map<string, MachineEvent>();
   readonly #usedNames = new Set<string>();
 
-  nameOf(event: MachineEvent): string {
+  /** Every path repeats the event objects of the shorter paths, so each is serialised only once. */
+  readonly nameOf = memoise((event: MachineEvent): string => {
     const key = serialiseValue(event);
     const existing = this.#named.get(key);
     if (existing) return existing.name;
     const name = claimName(this.#describe(toPlainValue(event) as MachineEvent), this.#usedNames);
     this.#named.set(key, { name, event });
     return name;
-  }
+  });
 
   /** Returns all named events, keyed and sorted by name. */
   events(): Readonly<Record<string, MachineEvent>> {

@@ -62,11 +62,14 @@ export const abbreviateMoves = (start: string, moves: readonly string[]): string
   return [start, ...names].join(SEPARATOR);
 };
 
-const expandMoves = (names: readonly string[]): string[] =>
-  names.flatMap((text) => {
-    const [, name, count] = REPEATED_MOVE_PATTERN.exec(text) ?? [];
-    return name === undefined ? [text] : Array.from({ length: Number(count) }, () => name);
-  });
+const expandMoves = (texts: readonly string[]): string[] => {
+  const names: string[] = [];
+  for (const text of texts) {
+    const [, name = text, count = 1] = REPEATED_MOVE_PATTERN.exec(text) ?? [];
+    for (let k = Number(count); k > 0; k -= 1) names.push(name);
+  }
+  return names;
+};
 
 /** Marks `wait` and `stall N` as moves of the clock if the machine has an event of that name. */
 const CLOCK_SUFFIX = ' (clock)';
@@ -139,16 +142,44 @@ export const renderTable = (
 export const retold = (
   machine: AnyStateMachine,
   definitions: Words,
-  { given, table }: Situation,
-): string => {
+  situation: Situation,
+): string => createReplay(machine, definitions)(situation);
+
+/** Tables share their paths in parts of this many moves. A shorter path is replayed from the start. */
+const SHARED_MOVES = 16;
+
+/**
+ * Returns a function like `retold` for all tables of one machine. It saves states along long paths,
+ * so that the time for all tables does not grow with the square of the machine's depth.
+ */
+export const createReplay = (
+  machine: AnyStateMachine,
+  definitions: Words,
+): ((situation: Situation) => string) => {
   if (!definitions.format)
     throw new Error('these tests have no `format`; run `greenwave generate` again');
-  const [start = '', ...moves] = given.split(SEPARATOR);
-  const input = definitions.starts[start];
   const run = new MachineRun(machine, definitions, { isInstrumented: false });
   const applyMove = (runState: RunState, name: string) =>
     run.apply(runState, parseMove(name, definitions));
-  const before = expandMoves(moves).reduce(applyMove, run.start(input));
-  const rows = parseMoveNames(table).map((when) => ({ when, after: applyMove(before, when) }));
-  return renderTable(run, before, rows, moves.length === 0 ? { input } : undefined);
+  const saved = new Map<string, RunState>();
+  const follow = (start: string, moves: readonly string[]): RunState => {
+    if (moves.length < SHARED_MOVES)
+      return moves.reduce(applyMove, run.start(definitions.starts[start]));
+    const length = moves.length - (moves.length % SHARED_MOVES);
+    const key = abbreviateMoves(start, moves.slice(0, length));
+    const shared =
+      saved.get(key) ??
+      moves
+        .slice(length - SHARED_MOVES, length)
+        .reduce(applyMove, follow(start, moves.slice(0, length - SHARED_MOVES)));
+    saved.set(key, shared);
+    return moves.slice(length).reduce(applyMove, shared);
+  };
+  return ({ given, table }) => {
+    const [start = '', ...moves] = given.split(SEPARATOR);
+    const before = follow(start, expandMoves(moves));
+    const rows = parseMoveNames(table).map((when) => ({ when, after: applyMove(before, when) }));
+    const input = definitions.starts[start];
+    return renderTable(run, before, rows, moves.length === 0 ? { input } : undefined);
+  };
 };

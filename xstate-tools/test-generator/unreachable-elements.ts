@@ -3,7 +3,9 @@
  * because a guard may read anything: another payload, a child, the environment or a global. So
  * every event may occur here, and every guard may have either outcome.
  */
+
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
+import { groupBy } from '../../protocol/collections.ts';
 import { listStateNodes, listTransitions, pathOf } from './chart-elements.ts';
 
 /** Lists the states that may become active together with `node`. It errs towards too many. */
@@ -22,10 +24,11 @@ export const findUnreachable = (machine: AnyStateMachine): ((name: string) => bo
   const selectable = transitions.filter(({ branch }, k) =>
     transitions.slice(k - branch, k).every(({ definition }) => definition.guard),
   );
+  const bySource = groupBy(selectable, ({ definition }) => definition.source);
   const states = new Set<AnyStateNode>([machine.root]);
   const reachable = new Set<string>();
   for (const node of states) {
-    const outgoing = selectable.filter(({ definition }) => definition.source === node);
+    const outgoing = bySource.get(node) ?? [];
     const targets = outgoing.flatMap(({ definition }) => definition.target ?? []);
     for (const next of [...listImplied(node), ...targets]) states.add(next);
     for (const name of [pathOf(node), ...outgoing.map((one) => one.name)]) reachable.add(name);

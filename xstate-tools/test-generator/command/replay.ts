@@ -3,12 +3,14 @@
  * different date, so this also finds values that a module computes while it loads, and state that
  * it keeps between steps.
  */
-import { retold } from '../table.ts';
+import { createReplay, type retold } from '../table.ts';
 import { toLocalName } from '../test-source.ts';
 import type { MachineModule, MachineTests } from './machine-modules.ts';
 
 /** Changes the year, month, day, weekday and time of day. */
 const CLOCK_SHIFT_MS = (((400 * 24 + 7) * 60 + 11) * 60 + 13) * 1000;
+
+const TESTS_PER_REPORT = 20;
 
 export const shiftClock = (): void => {
   const realNow = Date.now;
@@ -37,15 +39,21 @@ export const assertReplays = (
         `field in alphabets.${exported}.masked`,
     );
   };
+  let replay: ReturnType<typeof createReplay> | undefined;
+  // All tests of a script have the same machine and definitions.
+  const replayTable: typeof retold = (logic, definitions, situation) => {
+    replay ??= createReplay(logic, definitions);
+    return replay(situation);
+  };
   const scope = {
     test: (_: string, body: () => void) => {
       count += 1;
-      onTest(count);
+      if (count % TESTS_PER_REPORT === 1) onTest(count);
       body();
       body();
     },
     expect: (actual: string) => ({ toBe: (expected: string) => compare(actual, expected) }),
-    retold,
+    retold: replayTable,
     alphabets: module.alphabets,
     [toLocalName(exported)]: module[exported],
   };
