@@ -53,6 +53,7 @@ import { signalOptions } from '../options/synchro-options.ts';
 import { type TimingWarningOptions, timingWarningsOption } from '../options/timing-warnings.ts';
 import { formatImport, summariseImport } from '../output/import-text.ts';
 import { type OutputWriter, stdioWriter } from '../output/output-writer.ts';
+import { withProgress } from '../output/progress.ts';
 import { formatWarningLines, listTimingWarnings } from '../output/timing-warning-text.ts';
 
 /**
@@ -254,14 +255,17 @@ const importFile = async (
       `${option} requires a Synchro file, but ${file} is not one; remove the option`,
     );
   }
-  return importSumo(file, {
-    ...times,
-    name,
-    rootDirectory: scenarioRoot,
-    allowNewPhasing: newPhasing,
-    trustGeometry,
-    drivingSide,
-  });
+  return withProgress(`reading ${file}`, (onProgress) =>
+    importSumo(file, {
+      ...times,
+      onProgress,
+      name,
+      rootDirectory: scenarioRoot,
+      allowNewPhasing: newPhasing,
+      trustGeometry,
+      drivingSide,
+    }),
+  );
 };
 
 /**

@@ -1,4 +1,5 @@
 /** The part of `greenwave retime` that starts from a Synchro file. */
+
 import { basename, join } from 'node:path';
 import {
   defaultDistrictName,
@@ -44,6 +45,7 @@ import {
   verifyInSumo,
 } from '../../studies/scenario/verification.ts';
 import { describeVerification, findsLoss } from '../../studies/scenario/verification-text.ts';
+import { withProgress } from '../output/progress.ts';
 import { startProgressBar } from '../output/progress-bar.ts';
 import { printOutput } from '../output/result.ts';
 import { formatSheet, formatUtdfRetiming } from '../output/retime-utdf-text.ts';
@@ -87,8 +89,10 @@ export const runUtdfRetiming = async (
   const limits = { cycles, minGreenS, fitCrossings, breakCoordination, leadLag };
   const { analyseOnly, writeCounts } = options;
   const prepareResult = async ({ isRejected }: { isRejected: boolean }) => {
-    const retiming = await withStudyErrors(file, input, async () =>
-      retimeUtdf(input, { ...limits, name, progression, analyseOnly, isRejected }),
+    const retiming = await withStudyErrors(file, input, () =>
+      withProgress('analysing', async (onProgress) =>
+        retimeUtdf(input, { ...limits, name, progression, analyseOnly, isRejected, onProgress }),
+      ),
     );
     const utdf = writeCounts ? writeVolumes(retiming.text, input.tables) : retiming.text;
     const timingFiles: OutputFile[] = [

@@ -18,6 +18,7 @@ import { describeUndetectedLanes } from '../../studies/scenario/detector-links.t
 import { buildScenario, writeScenario } from '../../studies/scenario/scenario.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { synchroOptions } from '../options/synchro-options.ts';
+import { withProgress } from '../output/progress.ts';
 import { printOutput } from '../output/result.ts';
 
 interface Options extends SynchroInputOptions {
@@ -60,7 +61,9 @@ greenwave drive main-street/corridor.sumocfg --until 5m`,
     const input = await readSynchroInput(file, options);
     const { tables, ids, peakHour } = input;
     const scenario = await withStudyErrors(file, input, () =>
-      asOperatorError(() => buildScenario(tables, { ids, fixedTime, pedestrians })),
+      withProgress('routing the traffic', (onProgress) =>
+        asOperatorError(() => buildScenario(tables, { ids, fixedTime, pedestrians, onProgress })),
+      ),
     );
     withWriteErrors(output, () => makeWritableFolder(output));
     const files = writeScenario(output, { ...scenario, peakHour });

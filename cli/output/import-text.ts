@@ -16,6 +16,7 @@ import type { LocatedTimingWarning } from './timing-warning-text.ts';
 export const summariseImport = (
   { district, warnings, detectorLengths }: ImportResult,
   timingWarnings: readonly LocatedTimingWarning[] = [],
+  { reviewsMax = Number.POSITIVE_INFINITY } = {},
 ) => {
   const rows = district.intersections.map((intersection) => {
     const {
@@ -51,7 +52,7 @@ export const summariseImport = (
     links,
     plans,
     detectorLengths,
-    review: listReviews(district),
+    review: listReviews(district, reviewsMax),
     warnings: [
       ...warnings.map(({ location, message }) => ({ place: location, message })),
       ...timingWarnings.map(({ intersection, code, path, message }) => ({
@@ -64,8 +65,8 @@ export const summariseImport = (
   };
 };
 
-const listReviews = (district: DistrictFile) =>
-  district.intersections.map((one) => ({
+const listReviews = (district: DistrictFile, count: number) =>
+  district.intersections.slice(0, count).map((one) => ({
     intersection: one.id,
     points: listReviewPoints(one, district),
   }));
@@ -88,7 +89,9 @@ export const formatImport = (
   output: string,
   timingWarnings: readonly LocatedTimingWarning[],
 ): string => {
-  const { name, intersections, links, warnings, review } = summariseImport(result);
+  const { name, intersections, links, warnings, review } = summariseImport(result, [], {
+    reviewsMax: ROWS_SHOWN_MAX,
+  });
   const columns = ['groups', 'stages', 'programs', 'conflicts', 'yields', 'merges'] as const;
   const head = ['intersection', 'node', ...columns];
   const rows: TableRow[] = [];
@@ -105,9 +108,7 @@ export const formatImport = (
   notes.push(...formatPlans(result.district).map((line) => `${line}\n`));
   notes.push(
     'note: real lamps refuse the file until an engineer has reviewed it and deleted each "unreviewed": true\n',
-    ...review
-      .slice(0, ROWS_SHOWN_MAX)
-      .map(({ intersection, points }) => `review ${intersection}: ${points.join('; ')}\n`),
+    ...review.map(({ intersection, points }) => `review ${intersection}: ${points.join('; ')}\n`),
     hidden > 0 ? `--json lists what to review at the other ${hidden}\n` : '',
   );
   const counts = [

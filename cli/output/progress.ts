@@ -1,5 +1,7 @@
 /** Reports the progress of long-running work on standard error. */
+
 import pc from 'picocolors';
+import type { ReportActivity } from '../../protocol/activity.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 
 /**
@@ -20,4 +22,25 @@ export const createProgressReporter = (): ((text: () => string) => void) => {
     dueMs = nowMs + Math.max(INTERVAL_MS_MIN, INTERVAL_RATIO * (nowMs - startedMs));
     printError(pc.dim(text()));
   };
+};
+
+const POLL_INTERVAL_MS = 250;
+
+/** Runs a job, and shows its latest activity, both while it computes and while it waits. */
+export const withProgress = async <T>(
+  firstActivity: string,
+  job: (onProgress: ReportActivity) => Promise<T>,
+): Promise<T> => {
+  const report = createProgressReporter();
+  let latest = firstActivity;
+  const show = () => report(() => latest);
+  const timer = setInterval(show, POLL_INTERVAL_MS);
+  try {
+    return await job((activity) => {
+      latest = activity;
+      show();
+    });
+  } finally {
+    clearInterval(timer);
+  }
 };

@@ -3,7 +3,9 @@
  * apply to district files (`check-district.ts`) and to descriptions and plans that machines receive
  * in messages.
  */
+
 import type { Problem } from '../assert.ts';
+import { appendTo } from '../collections.ts';
 import { memoise } from '../memoise.ts';
 import { checkFlash } from './check-flash.ts';
 import { checkSignalRules } from './check-signal-rules.ts';
@@ -129,34 +131,39 @@ const computeMinStageS = (intersection: Intersection, stage: Stage): number => {
   );
 };
 
-const key = (a: string, b: string) => `${a} ${b}`;
-
 /** Builds the conflict table of an intersection. */
 export const conflictsOf = (intersection: Pick<Intersection, 'conflicts' | 'yields'>) => {
-  const yields = new Set(intersection.yields.map(([a, b]) => key(a, b)));
-  const conflicts = new Set(intersection.conflicts.flatMap(([a, b]) => [key(a, b), key(b, a)]));
+  const yields = indexPairs(intersection.yields);
+  const listed = indexPairs(intersection.conflicts);
+  const conflicts = (a: string, b: string) => listed(a, b) || listed(b, a);
   return {
     /**
      * Returns true if signal groups `a` and `b` may never be green together, even if one of the
      * greens is permissive.
      */
-    forbids: (a: string, b: string) =>
-      conflicts.has(key(a, b)) && !yields.has(key(a, b)) && !yields.has(key(b, a)),
+    forbids: (a: string, b: string) => conflicts(a, b) && !yields(a, b) && !yields(b, a),
     /**
      * Returns true if signal group `a` may have a permissive green while signal group `b` is green.
      */
-    yields: (a: string, b: string) => yields.has(key(a, b)),
+    yields,
     /**
      * Returns true if signal groups `a` and `b` may be green at the same time, taking into account
      * whether each green is protected or permissive.
      */
     allows: (a: string, aPermissive: boolean, b: string, bPermissive: boolean) => {
-      const aYields = yields.has(key(a, b));
-      const bYields = yields.has(key(b, a));
-      if (!aYields && !bYields) return !conflicts.has(key(a, b));
+      const aYields = yields(a, b);
+      const bYields = yields(b, a);
+      if (!aYields && !bYields) return !conflicts(a, b);
       return (aYields && aPermissive) || (bYields && bPermissive);
     },
   };
+};
+
+/** Returns a function that tells whether an ordered pair is in a list. */
+const indexPairs = (pairs: readonly (readonly [string, string])[]) => {
+  const rows = new Map<string, string[]>();
+  for (const [a, b] of pairs) appendTo(rows, a, b);
+  return (a: string, b: string): boolean => rows.get(a)?.includes(b) ?? false;
 };
 
 /** Returns the indexes of all names that duplicate an earlier name. */

@@ -65,22 +65,19 @@ export const computeGreenRuns = (
     const { fromS } = own[0] as Row;
     let atS = fromS;
     const parts = (own as Row[]).map((row): GreenPart => {
-      const part = { permissive: row.permissive ?? false, fromS: atS, untilS: 0 };
+      const startS = atS;
       atS += row.untilS - row.fromS;
-      return { ...part, untilS: atS };
+      return { permissive: row.permissive ?? false, fromS: startS, untilS: atS };
     });
     const last = own.at(-1) as Row;
-    const after = {
-      amberS: Math.max(last.amberS ?? amberS, last.permissive ? permissiveAmberS : 0),
-      redAmberS: 0,
-    };
-    return { group: id, fromS, untilS: atS, parts, ...after, isEndless };
+    const ownAmberS = Math.max(last.amberS ?? amberS, last.permissive ? permissiveAmberS : 0);
+    return { group: id, fromS, untilS: atS, parts, amberS: ownAmberS, redAmberS: 0, isEndless };
   });
   return runs.map((run, k) => {
     const last = runs.at(k - 1) as GreenRun;
     const redS = mod(run.fromS - last.untilS, cycleS) - last.amberS;
     const hasRoom = !isEndless && redS >= redAmberS + minRedS - ROUNDING_S;
-    return hasRoom ? { ...run, redAmberS } : run;
+    return hasRoom && redAmberS > 0 ? { ...run, redAmberS } : run;
   });
 };
 
@@ -231,9 +228,9 @@ const findConflict = (
 ): string | undefined => {
   const isConflict = (own: GreenPart, theirs: GreenPart) =>
     !(oneYields && own.permissive) && !(otherYields && theirs.permissive);
-  const lit = otherRuns.flatMap((run) =>
-    listLitIntervals(intergreenS === undefined ? run : { ...run, redAmberS: 0 }),
-  );
+  const lit: GreenPart[] = [];
+  for (const run of otherRuns)
+    lit.push(...listLitIntervals(run, intergreenS === undefined ? run.redAmberS : 0));
   for (const run of ownRuns) {
     const clearanceS = Math.max(run.amberS, intergreenS ?? run.amberS + one.redClearanceS);
     const own = listOccupiedIntervals(run, clearanceS);
@@ -263,19 +260,21 @@ const findConflict = (
  * interval also includes the `clearanceS` seconds after the green.
  */
 const listOccupiedIntervals = ({ parts, isEndless }: GreenRun, clearanceS: number): GreenPart[] =>
-  parts.map((part, k) =>
-    k < parts.length - 1 || isEndless ? part : { ...part, untilS: part.untilS + clearanceS },
-  );
+  parts.map(({ permissive, fromS, untilS }, k) => ({
+    permissive,
+    fromS,
+    untilS: untilS + (k < parts.length - 1 || isEndless ? 0 : clearanceS),
+  }));
 
 /**
  * Returns the intervals that make up one continuous green of a signal group, extended to include
  * the preceding red-amber and the following amber.
  */
-const listLitIntervals = ({ parts, amberS, redAmberS, isEndless }: GreenRun): GreenPart[] =>
-  parts.map((part, k) => ({
-    ...part,
-    fromS: part.fromS - (k === 0 ? redAmberS : 0),
-    untilS: part.untilS + (k === parts.length - 1 && !isEndless ? amberS : 0),
+const listLitIntervals = ({ parts, amberS, isEndless }: GreenRun, redAmberS: number): GreenPart[] =>
+  parts.map(({ permissive, fromS, untilS }, k) => ({
+    permissive,
+    fromS: fromS - (k === 0 ? redAmberS : 0),
+    untilS: untilS + (k === parts.length - 1 && !isEndless ? amberS : 0),
   }));
 
 /** Returns true if two intervals of a cycle overlap by more than the rounding tolerance. */

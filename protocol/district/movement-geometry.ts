@@ -9,7 +9,10 @@
  *
  * What neither source places is left out, so that no conflict is invented.
  */
+
 import { mod } from '../arithmetic.ts';
+import { groupBy } from '../collections.ts';
+import { memoise } from '../memoise.ts';
 import type { DrivingSide, Group, Intersection } from './district.ts';
 import { streetOf } from './queries.ts';
 
@@ -73,14 +76,22 @@ export const listRoutes = (groups: readonly Group[]): Route[] =>
     (group.movements ?? []).map(({ from, to, direction }) => ({ group, from, to, direction })),
   );
 
-export const recoverGeometry = ({ groups }: Pick<Intersection, 'groups'>): Geometry => {
+export const recoverGeometry = ({ groups }: Pick<Intersection, 'groups'>): Geometry =>
+  placeGroups(groups);
+
+const placeGroups = memoise((groups: readonly Group[]): Geometry => {
   const routes = listRoutes(groups.filter(({ kind }) => kind !== 'pedestrian'));
   const walks = listRoutes(groups.filter(({ kind }) => kind === 'pedestrian'));
   const named = placeByStreetNames(routes, walks);
   if (!named) return { ...placeByGroupIds(routes, walks), isEstimated: true };
   const crossings = [...named.crossings, ...placeSynchroCrossings(groups, named.routes)];
   return { ...named, crossings, isEstimated: false };
-};
+});
+
+const placeRoute = (
+  { group, from, to, direction }: Route,
+  { junction, entryDeg, exitDeg }: Omit<PlacedRoute, keyof Route>,
+): PlacedRoute => ({ group, from, to, direction, junction, entryDeg, exitDeg });
 
 const placeByStreetNames = (
   routes: readonly Route[],
@@ -96,7 +107,7 @@ const placeByStreetNames = (
         junction === exit.junction && suffix === exit.suffix && /^\d+$/.test(suffix),
     );
     const { junction, bearingDeg: entryDeg } = entry;
-    return [{ ...route, junction, entryDeg, exitDeg: (sameArm ?? exit).bearingDeg }];
+    return [placeRoute(route, { junction, entryDeg, exitDeg: (sameArm ?? exit).bearingDeg })];
   });
   const plausible = placed.filter(({ entryDeg, exitDeg, direction = '' }) => {
     const turnDeg = TURN_DEG.get(direction) ?? exitDeg - entryDeg;
@@ -136,9 +147,12 @@ const placeByGroupIds = (routes: readonly Route[], walks: readonly Route[]): Pla
     const turnDeg = TURN_DEG.get(direction);
     if (entryDeg === undefined || turnDeg === undefined) return [];
     const junction = junctions.get(streetOf(from)) ?? from;
-    return [{ ...route, junction, entryDeg, exitDeg: entryDeg + turnDeg }];
+    return [placeRoute(route, { junction, entryDeg, exitDeg: entryDeg + turnDeg })];
   });
-  const placed = entered.map((route) => ({ ...route, exitDeg: estimateExitDeg(route, entered) }));
+  const byExit = groupBy(entered, ({ to }) => streetOf(to));
+  const byApproach = groupBy(entered, ({ from }) => streetOf(from));
+  const streets = { all: entered, byExit, byApproach };
+  const placed = entered.map((route) => ({ ...route, exitDeg: estimateExitDeg(route, streets) }));
   const [junction, ...others] = new Set(junctions.values());
   if (junction === undefined || others.length > 0) return { routes: placed, crossings: [] };
   // An import names a crossing after the approach that it crosses, and numbers its halves.
@@ -165,15 +179,22 @@ const findJunctions = (routes: readonly Route[]): Map<string, string> => {
   return junctions;
 };
 
+/** The routes of an intersection, also by the street on which they leave and enter. */
+interface RouteIndex {
+  readonly all: readonly PlacedRoute[];
+  readonly byExit: ReadonlyMap<string, readonly PlacedRoute[]>;
+  readonly byApproach: ReadonlyMap<string, readonly PlacedRoute[]>;
+}
+
 /** Averages the estimates for an exit street. An approach at about that bearing is the same arm. */
-const estimateExitDeg = (route: PlacedRoute, all: readonly PlacedRoute[]): number => {
+const estimateExitDeg = (route: PlacedRoute, { all, byExit, byApproach }: RouteIndex): number => {
   const street = streetOf(route.to);
-  const into = all.filter(({ to }) => streetOf(to) === street);
+  const into = byExit.get(street) ?? [];
   // SUMO names the two directions of a street `id` and `-id`.
   const reverse = street.startsWith('-') ? street.slice(1) : `-${street}`;
   const sameArm =
     into.find(({ direction }) => direction === 't') ??
-    all.find(({ from, junction }) => streetOf(from) === reverse && junction === route.junction);
+    byApproach.get(reverse)?.find(({ junction }) => junction === route.junction);
   if (sameArm) return sameArm.entryDeg;
   const sum = (part: (radians: number) => number) =>
     into.reduce((total, { exitDeg }) => total + part((exitDeg * Math.PI) / 180), 0);

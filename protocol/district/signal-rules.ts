@@ -44,11 +44,12 @@ export const restsInWalk = (
 
 /** Returns the entry of the intergreen matrix, or undefined if the file states none. */
 export const statedIntergreenS = (
-  { intergreensS = {} }: Pick<Intersection, 'intergreensS'>,
+  { intergreensS }: Pick<Intersection, 'intergreensS'>,
   ending: string,
   starting: string,
 ): number | undefined => {
-  const row = Object.hasOwn(intergreensS, ending) ? intergreensS[ending] : undefined;
+  const row =
+    intergreensS && Object.hasOwn(intergreensS, ending) ? intergreensS[ending] : undefined;
   return row && Object.hasOwn(row, starting) ? row[starting] : undefined;
 };
 

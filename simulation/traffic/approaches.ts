@@ -35,15 +35,14 @@ export const indexPositions = (intersections: readonly Intersection[]): Map<stri
 
 export const findSurroundings = (
   intersection: Intersection,
-  links: readonly Link[],
+  allLinks: readonly Link[],
   positions: ReadonlyMap<string, Vector>,
 ): Surroundings => {
   const centre = positions.get(intersection.id) as Vector;
-  const neighbours = new Set(
-    links.flatMap(({ from, to }) =>
-      from === intersection.id ? [to] : to === intersection.id ? [from] : [],
-    ),
+  const links = allLinks.filter(
+    ({ from, to }) => from === intersection.id || to === intersection.id,
   );
+  const neighbours = new Set(links.map(({ from, to }) => (from === intersection.id ? to : from)));
   const streets = [...neighbours].flatMap((id) => {
     const position = positions.get(id);
     return position ? [direction(centre, position)] : [];

@@ -64,7 +64,7 @@ export interface Proposal {
   readonly leastDelay: Timings;
 }
 
-interface ProposalOptions extends Pick<SignalSystem, 'arterials' | 'goals'> {
+interface ProposalOptions extends Pick<SignalSystem, 'arterials' | 'goals' | 'onProgress'> {
   readonly cycles: CycleRange | undefined;
 }
 
@@ -77,6 +77,7 @@ export const proposeTimings = (
   options: ProposalOptions,
 ): Proposal => {
   const existing: Timings = new Map(studies.map((one) => [one.signal, one.existing]));
+  if (studies.every(({ kept }) => kept)) return { decisions: new Map(), leastDelay: existing };
   const overflowing = new Set(listOverflowing(computeTraffic(existing)));
   // Each round but the last adds an approach, so the number of approaches bounds the loop.
   for (;;) {
@@ -97,7 +98,7 @@ const losesGreen = (approach: Approach, before: Timings, after: Timings): boolea
 
 const searchSystems = (
   studies: readonly SignalStudy[],
-  { cycles, arterials, goals, overflowing }: SearchRound,
+  { cycles, arterials, goals, overflowing, onProgress }: SearchRound,
 ): Proposal => {
   // Offsets spread from the root of a tree, so it should be a signal whose offset is given.
   const rank = ({ kept, isMaster }: SignalStudy) => (kept ? 0 : isMaster ? 1 : 2);
@@ -107,7 +108,7 @@ const searchSystems = (
   const signals = ordered.map(({ signal }) => signal);
   const listMembers = (tree: SignalTree) => ordered.filter(({ signal }) => tree.has(signal));
   const systems = buildSignalTrees(signals).map((tree) =>
-    buildSystem(tree, listMembers(tree), { arterials, overflowing }),
+    buildSystem(tree, listMembers(tree), { arterials, overflowing, onProgress }),
   );
   const guarded = findGuardedGroups(computeTraffic(timings));
   const decide = (system: SignalSystem, found: Timings): Decisions => {
@@ -140,6 +141,7 @@ const searchSystems = (
       arterials,
       goals: goals.filter(({ stops }) => stops.some(({ signal }) => tree.has(signal))),
       surroundings: computeTraffic(timings),
+      onProgress,
     };
     if (favoursStreet(bound) || addsLosses(bound, timings, decided))
       decided = decide(
@@ -158,7 +160,7 @@ const joinMaps = <K, V>(maps: readonly ReadonlyMap<K, V>[]): Map<K, V> =>
 const buildSystem = (
   tree: SignalTree,
   members: readonly SignalStudy[],
-  { arterials, overflowing }: Pick<SearchRound, 'arterials' | 'overflowing'>,
+  { arterials, overflowing, onProgress }: Omit<SearchRound, 'cycles' | 'goals'>,
 ): SignalSystem => {
   const movable = members.filter(({ kept }) => !kept);
   const isForced = movable.some((one) => listUnmetLimits(one, one.existing).length > 0);
@@ -176,6 +178,7 @@ const buildSystem = (
     requirements: listRequirements(movable, { isForced }),
     arterials,
     goals: [],
+    onProgress,
   };
 };
 

@@ -17,6 +17,7 @@ import { readControllers } from '../../formats/synchro/utdf/controller-reader.ts
 import { checkStreets } from '../../formats/synchro/utdf/street-checks.ts';
 import { readStreets } from '../../formats/synchro/utdf/streets.ts';
 import { SynchroError, type Tables } from '../../formats/synchro/utdf/tables.ts';
+import type { ReportActivity } from '../../protocol/activity.ts';
 import type { DistrictFile } from '../../protocol/district/district.ts';
 import { RETIMED_ID } from '../retime-sumo/retimed-programs.ts';
 import type { RunningTiming } from './analysis/actuated-greens.ts';
@@ -71,6 +72,7 @@ export interface UtdfRetiming {
 export interface RetimingOptions extends SearchLimits {
   /** By default, the progression of the streets that are coordinated today is kept. */
   readonly progression?: NamedStreet | 'least-delay' | undefined;
+  readonly onProgress?: ReportActivity | undefined;
 }
 
 /**
@@ -79,7 +81,7 @@ export interface RetimingOptions extends SearchLimits {
  */
 export const retimeUtdf = (
   input: SynchroInput,
-  { name, progression, ...limits }: RetimingOptions & { readonly name: string },
+  { name, progression, onProgress, ...limits }: RetimingOptions & { readonly name: string },
 ): UtdfRetiming => {
   const { warn, warnings } = collectWarnings(input);
   const chosen = input.controllers.filter(
@@ -97,21 +99,24 @@ export const retimeUtdf = (
     warn,
   );
   const links = findSignalLinks(streets, input.controllers);
-  const studies = buildNetwork(chosen, { streets, links, warn }).map((signal) =>
-    prepareSignal(signal, { ...limits, tables: input.tables, ids: input.ids, links, warn }),
-  );
+  const studies = buildNetwork(chosen, { streets, links, warn }).map((signal, k) => {
+    onProgress?.(`preparing signal ${k + 1} of ${chosen.length}`);
+    return prepareSignal(signal, { ...limits, tables: input.tables, ids: input.ids, links, warn });
+  });
   const importSignals = (from: Tables) =>
     importTables(
       { ...from, plans: [], plan: RETIMED_ID },
-      { name, plan: RETIMED_ID, only: input.ids },
+      { name, plan: RETIMED_ID, only: input.ids, onProgress },
     );
   const before = computeTraffic(new Map(studies.map(({ signal, existing }) => [signal, existing])));
-  const arterials = findArterials(importSignals(input.tables).district, [...before.timings.keys()]);
+  const original = importSignals(input.tables);
+  const arterials = findArterials(original.district, [...before.timings.keys()]);
   const isNamed = typeof progression === 'object';
   const favoured = isNamed ? findNamedRoutes(arterials, progression) : new Set<Route>();
   const goal = isNamed ? 'favour' : (progression ?? 'keep');
   const { decisions, leastDelay } = proposeTimings(studies, {
     cycles: limits.cycles,
+    onProgress,
     arterials,
     goals: goal === 'least-delay' ? [] : listGoals(arterials, { favoured, existing: before }),
   });
@@ -126,8 +131,9 @@ export const retimeUtdf = (
     assertSafeTiming(study, written);
     timings.set(study.signal, serveTiming(study.signal, written));
   }
-  const after = computeTraffic(timings);
-  const signals = studies.map((study): SignalResult => {
+  const after = retimed.size > 0 ? computeTraffic(timings) : before;
+  const signals = studies.map((study, k): SignalResult => {
+    onProgress?.(`analysing signal ${k + 1} of ${studies.length}`);
     const { signal } = study;
     const { controller, missingCounts } = signal;
     const assess = (traffic: Traffic) =>
@@ -135,7 +141,8 @@ export const retimeUtdf = (
         ...one,
         ...assessQueues(one, traffic),
       }));
-    const performance = { before: assess(before), after: assess(after) };
+    const existing = assess(before);
+    const performance = { before: existing, after: after === before ? existing : assess(after) };
     for (const warning of missingCounts ? [] : checkVolumes(signal, performance.before))
       warn({ place: controller.id, ...warning });
     const timing = { before: controller, after: retimed.get(controller.id) ?? controller };
@@ -146,7 +153,7 @@ export const retimeUtdf = (
     const kept = study.kept ?? decisions.get(study)?.kept;
     return { ...study, kept, timing, running, performance };
   });
-  const imported = importSignals(tables);
+  const imported = tables === input.tables ? original : importSignals(tables);
   const studyWarnings = [...warnings];
   imported.warnings.forEach(warn);
   return {
@@ -190,6 +197,8 @@ const collectWarnings = ({ controllers, ids, warnings: initial }: SynchroInput) 
 };
 
 const writeAndParse = (input: SynchroInput, proposed: readonly Controller[]) => {
+  if (proposed.length === 0)
+    return { text: input.text, tables: input.tables, retimed: new Map<string, Controller>() };
   const text = writeTimings(input.text, input.tables, proposed);
   const tables = rereadTables(input, text);
   const ids = new Set(proposed.map(({ id }) => id));

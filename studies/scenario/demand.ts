@@ -4,8 +4,11 @@
  * Neighbouring counts rarely balance. As in Synchro, the difference enters or leaves between the
  * signals.
  */
+
 import type { Warn } from '../../formats/synchro/utdf/cells.ts';
 import { SynchroError } from '../../formats/synchro/utdf/tables.ts';
+import { sumOf } from '../../protocol/arithmetic.ts';
+import { groupBy } from '../../protocol/collections.ts';
 import { createRandom } from '../../simulation/district/random.ts';
 import type { Layout, Road, RoadTurn } from './layout.ts';
 
@@ -22,12 +25,15 @@ const LANE_VPH_MAX = 2400;
 
 /** Throws `SynchroError` if no signal has volumes. */
 export const buildRoutes = (layout: Layout, warn: Warn): Route[] => {
-  const volumes = completeVolumes(layout, warn);
+  const entering = groupBy(layout.turns, ({ to }) => to);
+  const leaving = groupBy(layout.turns, ({ from }) => from);
+  const volumes = completeVolumes(layout, entering, warn);
   const random = createRandom(1, 'routes');
   const balances = layout.roads.map((road) => {
-    const turns = layout.turns.filter(({ from }) => from === road);
-    const draws = turns.flatMap((turn) => Array<RoadTurn>(volumes.get(turn) ?? 0).fill(turn));
-    const inVph = sumInflow(volumes, road);
+    const turns = leaving.get(road) ?? [];
+    const draws: RoadTurn[] = [];
+    for (const turn of turns) for (let k = volumes.get(turn) ?? 0; k > 0; k -= 1) draws.push(turn);
+    const inVph = sumVolumes(volumes, entering.get(road));
     warnOfOddVolumes(turns, { inVph, outVph: draws.length }, warn);
     // A vehicle that draws no turn leaves the network.
     const exits = Array<undefined>(Math.max(0, inVph - draws.length)).fill(undefined);
@@ -36,7 +42,9 @@ export const buildRoutes = (layout: Layout, warn: Warn): Route[] => {
   });
   const urns = new Map(balances.map(({ road, urn }) => [road, urn]));
   const routes = new Map<string, Route>();
-  for (const first of balances.flatMap(({ starts }) => starts.flatMap((turn) => turn ?? []))) {
+  for (const first of balances.flatMap(({ starts }) =>
+    starts.filter((turn) => turn !== undefined),
+  )) {
     const turns: [RoadTurn, ...RoadTurn[]] = [first];
     for (let next = urns.get(first.to)?.pop(); next; next = urns.get(next.to)?.pop()) {
       turns.push(next);
@@ -48,11 +56,17 @@ export const buildRoutes = (layout: Layout, warn: Warn): Route[] => {
   return [...routes.values()];
 };
 
-const sumInflow = (volumes: ReadonlyMap<RoadTurn, number>, road: Road): number =>
-  [...volumes].reduce((sum, [{ to }, vph]) => (to === road ? sum + vph : sum), 0);
+const sumVolumes = (
+  volumes: ReadonlyMap<RoadTurn, number>,
+  turns: readonly RoadTurn[] = [],
+): number => sumOf(turns.map((turn) => volumes.get(turn) ?? 0));
 
 /** Returns whole volumes. Traffic passes straight through a signal that has no counts. */
-const completeVolumes = ({ turns, signals }: Layout, warn: Warn): Map<RoadTurn, number> => {
+const completeVolumes = (
+  { turns, signals }: Layout,
+  entering: ReadonlyMap<Road, readonly RoadTurn[]>,
+  warn: Warn,
+): Map<RoadTurn, number> => {
   const counted = new Set(turns.flatMap(({ column }) => (column.volumeVph ? column.node : [])));
   if (counted.size === 0) {
     throw new SynchroError('the signals have no volumes; add counts with --counts FILE');
@@ -63,8 +77,9 @@ const completeVolumes = ({ turns, signals }: Layout, warn: Warn): Map<RoadTurn, 
   );
   const estimate = (turn: RoadTurn): void => {
     if (!open.delete(turn)) return;
-    for (const earlier of open) if (earlier.to === turn.from) estimate(earlier);
-    volumes.set(turn, sumInflow(volumes, turn.from));
+    const earlier = entering.get(turn.from) ?? [];
+    earlier.forEach(estimate);
+    volumes.set(turn, sumVolumes(volumes, earlier));
   };
   for (const turn of open) estimate(turn);
   for (const place of signals.keys()) {

@@ -7,6 +7,7 @@
 
 import type { SumoConnection, SumoNetwork } from '../../formats/sumo/network/sumo-network.ts';
 import type { SumoProgram } from '../../formats/sumo/programs/signal-programs.ts';
+import { groupBy } from '../../protocol/collections.ts';
 import type { Layout } from './layout.ts';
 import type { EdgesOf } from './road-edges.ts';
 
@@ -21,15 +22,15 @@ interface ProgrammedNetwork {
 
 /** Omits a lane that has no room for another U-turn, as on a one-way street. */
 export const listDetectorLinks = (corridor: ProgrammedNetwork): DetectorLink[] => {
-  const { layout, edgesOf, network } = corridor;
+  const { layout, edgesOf } = corridor;
   const exits = layout.roads.map((road) => ({ ...road.links[0], road }));
-  return listUndetectedLanes(corridor).flatMap(({ road, from, fromLane }) => {
+  return listUndetectedLanes(corridor).flatMap(({ road, from, fromLane, turns }) => {
     const entry = road.links.at(-1);
     const exit = exits.find((one) => one.from === entry?.to && one.to === entry.from);
     if (!exit) return [];
     const to = edgesOf(exit.road).first.id;
-    const isTaken = network.connections.some(
-      (one) => one.from === from && one.fromLane === fromLane && one.to === to && one.toLane === 0,
+    const isTaken = turns.some(
+      (one) => one.fromLane === fromLane && one.to === to && one.toLane === 0,
     );
     return isTaken ? [] : { from, fromLane, to, toLane: 0 };
   });
@@ -46,16 +47,16 @@ export const describeUndetectedLanes = (corridor: ProgrammedNetwork): string[] =
 };
 
 const listUndetectedLanes = ({ layout, edgesOf, network, programs }: ProgrammedNetwork) => {
+  const nema = new Map(programs.flatMap((one) => (one.type === 'NEMA' ? [[one.light, one]] : [])));
   const listStates = ({ signal }: SumoConnection) =>
-    programs
-      .find(({ light, type }) => type === 'NEMA' && light === signal?.light)
-      ?.phases.map(({ state }) => state[signal?.link ?? -1]) ?? [];
+    (signal && nema.get(signal.light)?.phases.map(({ state }) => state[signal.link])) ?? [];
+  const leaving = groupBy(network.connections, ({ from }) => from);
   return layout.roads.flatMap((road) => {
     const from = edgesOf(road).last.id;
-    const turns = network.connections.filter((one) => one.from === from);
+    const turns = leaving.get(from) ?? [];
     return road.lanes.flatMap((_, fromLane) => {
       const states = turns.filter((one) => one.fromLane === fromLane).flatMap(listStates);
-      return states.includes('g') && !states.includes('G') ? { road, from, fromLane } : [];
+      return states.includes('g') && !states.includes('G') ? { road, from, fromLane, turns } : [];
     });
   });
 };

@@ -18,11 +18,12 @@ import { readControllers } from '../../formats/synchro/utdf/controller-reader.ts
 import type { LaneColumn } from '../../formats/synchro/utdf/lane-column.ts';
 import { defaultExitOf, type Movement } from '../../formats/synchro/utdf/movements.ts';
 import type { Tables } from '../../formats/synchro/utdf/tables.ts';
+import { groupBy } from '../../protocol/collections.ts';
 import type { DistrictFile, Intersection } from '../../protocol/district/district.ts';
 import { numbersOf } from '../../protocol/district/numbers.ts';
 import { withAverageGreens } from './average-greens.ts';
 import { assignZones } from './baseline-zones.ts';
-import type { Layout } from './layout.ts';
+import type { Layout, RoadTurn } from './layout.ts';
 import { addPedestrians } from './pedestrians.ts';
 
 interface ProgramOptions {
@@ -49,6 +50,7 @@ export const buildPrograms = (
       .map((controller) => [controller.id, readActuation(tables, controller)]),
   );
   const nema = new Map([...controllers].filter(([id]) => actuated.includes(id)));
+  const turnsByNode = groupBy(layout.turns, ({ column }) => column.node);
   const convert = (replacements: readonly Controller[]) => {
     const imported = importTables(tables, {
       name: 'corridor',
@@ -57,7 +59,7 @@ export const buildPrograms = (
       replacements,
     });
     const intersections = imported.district.intersections.map((intersection) =>
-      fitMovements(intersection, controllers.get(intersection.id)?.movements ?? [], layout),
+      fitMovements(intersection, controllers.get(intersection.id)?.movements ?? [], turnsByNode),
     );
     const exported = exportPrograms(
       intersections,
@@ -79,11 +81,12 @@ export const buildPrograms = (
   for (const { id } of averaged)
     warn({ place: id, message: 'its fixed times are the average greens of the capacity analysis' });
   const { lights } = fitDistrict(intersections, network);
+  const listNumbers = createNumberLister(imported.district);
   return exported.programs.map((exportedProgram) => {
     const program = assignZones(exportedProgram, layout, street);
     const fitted = lights.find(({ light }) => light.id === program.light);
     if (!fitted) return program;
-    const numbered = { ...program, numbers: listNumbers(imported.district, fitted) };
+    const numbered = { ...program, numbers: listNumbers(fitted) };
     const { intersection } = fitted;
     const controller = controllers.get(intersection.id);
     return hasPedestrians && controller
@@ -92,18 +95,18 @@ export const buildPrograms = (
   });
 };
 
-/** Returns the numbers that the imported district has in its own event log. */
-const listNumbers = (
-  district: DistrictFile,
-  { intersection: { id }, heads }: FittedLight,
-): LogNumbers => {
-  const groups = numbersOf(district).intersections.get(id)?.groups;
-  const device = district.intersections.find((one) => one.id === id)?.number;
-  const phases = Array.from(
-    { length: Math.max(...heads.keys()) + 1 },
-    (_, link) => groups?.get(heads.get(link)?.group ?? '') ?? 0,
-  );
-  return { ...(device !== undefined && { device }), phases };
+/** Returns a function that lists the numbers that the imported district has in its own event log. */
+const createNumberLister = (district: DistrictFile) => {
+  const { intersections } = numbersOf(district);
+  return ({ intersection: { id }, heads }: FittedLight): LogNumbers => {
+    const groups = intersections.get(id)?.groups;
+    const device = district.intersections.find((one) => one.id === id)?.number;
+    const phases = Array.from(
+      { length: Math.max(...heads.keys()) + 1 },
+      (_, link) => groups?.get(heads.get(link)?.group ?? '') ?? 0,
+    );
+    return { ...(device !== undefined && { device }), phases };
+  };
 };
 
 /**
@@ -113,12 +116,13 @@ const listNumbers = (
 const fitMovements = (
   intersection: Intersection,
   movements: readonly Movement[],
-  { turns }: Layout,
+  turnsByNode: ReadonlyMap<string, readonly RoadTurn[]>,
 ): Intersection => {
   const findLink = ({ node, heading, to }: LaneColumn) =>
     movements.findIndex((one) => one.node === node && one.heading === heading && one.to === to);
-  const controlled = turns
-    .filter(({ column }) => !column.isFree && movements.some(({ node }) => node === column.node))
+  const controlled = [...new Set(movements.map(({ node }) => node))]
+    .flatMap((node) => turnsByNode.get(node) ?? [])
+    .filter(({ column }) => !column.isFree)
     .map(({ column, from, lanes }) => {
       const sharing = lanes.flatMap((lane) => from.lanes[lane]?.movements ?? []);
       return { column, link: [column, ...sharing].map(findLink).find((link) => link >= 0) };

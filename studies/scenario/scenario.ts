@@ -12,6 +12,7 @@ import { isUsable } from '../../formats/synchro/import/import-utdf.ts';
 import type { Warn } from '../../formats/synchro/utdf/cells.ts';
 import { readControllers } from '../../formats/synchro/utdf/controller-reader.ts';
 import { SynchroError, type Tables } from '../../formats/synchro/utdf/tables.ts';
+import type { ReportActivity } from '../../protocol/activity.ts';
 import { writeOutputFile } from '../../runtime/files/output-file.ts';
 import { formatZones, keepActuatedZones } from './baseline-zones.ts';
 import { buildRoutes, type Route } from './demand.ts';
@@ -43,12 +44,13 @@ interface ScenarioOptions {
   readonly fixedTime?: boolean | undefined;
   /** Gives the crossings the pedestrians of the file's `PedCalls`. Default: true. */
   readonly pedestrians?: boolean | undefined;
+  readonly onProgress?: ReportActivity | undefined;
 }
 
 /** Rejects with `SynchroError` if the file lacks data, and with `SumoError` if netconvert fails. */
 export const buildScenario = async (
   tables: Tables,
-  { ids, fixedTime = false, pedestrians = true }: ScenarioOptions,
+  { ids, fixedTime = false, pedestrians = true, onProgress }: ScenarioOptions,
 ): Promise<CorridorScenario> => {
   const warnings: Warning[] = [];
   const warn: Warn = (warning) => warnings.push(warning);
@@ -63,6 +65,7 @@ export const buildScenario = async (
   const edgesOf = divideRoads(layout);
   const recorded = recordStreet(tables, { layout, edgesOf }, warn);
   const build = async (links: readonly DetectorLink[]): Promise<CorridorScenario> => {
+    onProgress?.('building the network with netconvert');
     const networkText = await buildNetwork(layout, edgesOf, links);
     const network = await readSumoNetwork([networkText]);
     const reported = [...warnings];
@@ -74,6 +77,7 @@ export const buildScenario = async (
       averagesGreens: !fixedTime,
       hasPedestrians: pedestrians,
     };
+    onProgress?.('converting the signal programs');
     const programs = buildPrograms(tables, options, (warning) => reported.push(warning));
     const street = keepActuatedZones(recorded, layout, programs);
     return { layout, edgesOf, networkText, network, street, routes, programs, warnings: reported };
@@ -81,7 +85,9 @@ export const buildScenario = async (
   // Only the network's right of way tells which lanes need a detector link.
   const plain = await build([]);
   const links = listDetectorLinks(plain);
-  return { ...(links.length > 0 ? await build(links) : plain), ...importDistrict(tables, ids) };
+  const complete = links.length > 0 ? await build(links) : plain;
+  onProgress?.('importing the district');
+  return { ...complete, ...importDistrict(tables, ids) };
 };
 
 const FILES = {

@@ -6,6 +6,7 @@
  * Coordination starts from the programs, so the district has a plan only for actuated coordination,
  * which a program of a district cannot state.
  */
+import type { ReportActivity } from '../../../protocol/activity.ts';
 import {
   type Group,
   INTERSECTIONS_MAX,
@@ -54,6 +55,7 @@ export interface ImportOptions extends TimingOverrides, DistrictNameOptions {
   readonly tracksVehicles?: boolean;
   /** If true, the geometry replaces assumptions between the junctions of one traffic light. */
   readonly trustsGeometry?: boolean;
+  readonly onProgress?: ReportActivity | undefined;
 }
 
 export interface ImportedNetwork extends ImportedDistrict {
@@ -95,6 +97,7 @@ export const importNetwork = (network: SumoNetwork, options: ImportOptions): Imp
   const keptPrograms = new Map<string, KeptProgram>();
   const relaxations: Warning[] = [];
   const intersections = lights.flatMap((light, k) => {
+    options.onProgress?.(`converting traffic light ${k + 1} of ${lights.length}`);
     const id = ids[k] ?? light.id;
     if (id !== light.id) warnings.push({ place: light.id, message: `is renamed to ${id}` });
     const converted = convertWithoutPlaceholders(light, roads, options);

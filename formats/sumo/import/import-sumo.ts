@@ -54,6 +54,8 @@ export interface SumoImportOptions {
   readonly drivingSide?: DrivingSide | undefined;
   /** The directory that all files of a scenario must be in. Default: the scenario's directory. */
   readonly rootDirectory?: string | undefined;
+  /** Called repeatedly with the current activity, such as `converting traffic light 12 of 400`. */
+  readonly onProgress?: ((activity: string) => void) | undefined;
 }
 
 /** The valid ranges of the signal time options of an import, in seconds. */
@@ -94,6 +96,7 @@ export const importSumo = async (
     const converted = importNetwork(network, {
       name,
       isNumbered: true,
+      onProgress: options.onProgress,
       lightsMax: CITY_INTERSECTIONS_MAX,
       ...(amberS !== undefined && { amberS }),
       ...(redClearanceS !== undefined && { redClearanceS }),

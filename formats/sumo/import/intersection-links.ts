@@ -95,8 +95,9 @@ const findShortestPaths = (
     if (isStreet(roads.edges.get(edge)) && lengthM <= STREET_M_MAX)
       frontier.push({ edges, lengthM });
   };
-  for (const { to } of listForwardMovements(groups)) {
-    enqueue([to], junctionDistanceM(to, groups, roads) + lengthOf(roads.edges.get(to)));
+  const forward = listForwardMovements(groups);
+  for (const { to } of forward) {
+    enqueue([to], junctionDistanceM(to, forward, roads) + lengthOf(roads.edges.get(to)));
   }
   while (frontier.length > 0) {
     const way = frontier.splice(indexOfShortest(frontier), 1)[0];
@@ -132,10 +133,10 @@ const listForwardMovements = (groups: readonly SignalGroup[]): SumoConnection[] 
 /** Returns the distance across the junction to an edge, preferring straight connections. */
 const junctionDistanceM = (
   edge: string,
-  groups: readonly SignalGroup[],
+  forward: readonly SumoConnection[],
   roads: RoadGraph,
 ): number => {
-  const into = listForwardMovements(groups).filter(({ to }) => to === edge);
+  const into = forward.filter(({ to }) => to === edge);
   const straight = into.filter(({ direction }) => direction === 's');
   return Math.min(...(straight.length > 0 ? straight : into).map(roads.insideM));
 };

@@ -127,7 +127,8 @@ interface LightDraft {
   readonly movements: SumoConnection[];
   readonly positions: Point[];
   readonly junctions: Map<SumoConnection, string>;
-  readonly relations: Map<string, Relation>;
+  /** Indexed by the first link, and then by the second. */
+  readonly relations: Map<number, Map<number, Relation>>;
 }
 
 const getOrCreateDraft = (drafts: Map<string, LightDraft>, id: string): LightDraft => {
@@ -176,7 +177,7 @@ const buildLight = (id: string, draft: LightDraft, { edges, isLeftHand }: SumoNe
     farSide: isLeftHand ? 'r' : 'l',
     signals,
     programs,
-    relation: (a, b) => relations.get(`${a} ${b}`) ?? NO_RELATION,
+    relation: (a, b) => relations.get(a)?.get(b) ?? NO_RELATION,
   };
 };
 
@@ -261,7 +262,7 @@ const addJunction = (
       );
       const isRegulated = yields(a.index, b.index) || yields(b.index, a.index);
       const angle = Math.abs((bearings[i] ?? Number.NaN) - (bearings[k] ?? Number.NaN));
-      mergeRelation(a.draft.relations, `${a.link} ${b.link}`, {
+      mergeRelation(a.draft.relations, [a.link, b.link], {
         isFoe: !isMerge,
         isMerge,
         mustYield: !isMerge && yields(a.index, b.index),
@@ -278,9 +279,15 @@ const addJunction = (
  * Merges the relation (conflict, merge, yield) of one pair of connections into the stored relation
  * of their two link indices.
  */
-const mergeRelation = (relations: Map<string, Relation>, key: string, added: Relation) => {
-  const existing = relations.get(key) ?? NO_RELATION;
-  relations.set(key, {
+const mergeRelation = (
+  relations: LightDraft['relations'],
+  [a, b]: readonly [number, number],
+  added: Relation,
+) => {
+  const row = relations.get(a) ?? new Map<number, Relation>();
+  relations.set(a, row);
+  const existing = row.get(b) ?? NO_RELATION;
+  row.set(b, {
     isFoe: existing.isFoe || added.isFoe,
     isMerge: existing.isMerge || added.isMerge,
     mustYield: added.isFoe

@@ -31,7 +31,7 @@ import { hasPair } from '../../../protocol/district/signal-rules.ts';
 import { numberDuplicates } from '../../import/group-names.ts';
 import { compassPoint, computeApproach, nameApproaches } from '../network/approach-names.ts';
 import type { Point, SumoNetwork } from '../network/sumo-network.ts';
-import type { Light, Signal } from './lights.ts';
+import type { Light, Relation, Signal } from './lights.ts';
 import { type CheckedPhase, filterStagePhases } from './phases.ts';
 
 export interface SignalGroup {
@@ -137,14 +137,17 @@ const findGroupsToSplit = (
 const isPermissive = (lit: CheckedPhase['lit'], [first]: Signals): boolean =>
   first !== undefined && lit.get(first.link) === true;
 
-const relations = (light: Light, a: Signals, b: Signals) =>
-  a.flatMap((one) => b.map((other) => light.relation(one.link, other.link)));
+const hasRelation = (light: Light, a: Signals, b: Signals, test: (one: Relation) => boolean) =>
+  a.some((one) => b.some((other) => test(light.relation(one.link, other.link))));
 
 const areFoes = (light: Light, a: Signals, b: Signals): boolean =>
-  relations(light, a, b).some(({ isFoe }) => isFoe);
+  hasRelation(light, a, b, ({ isFoe }) => isFoe);
+
+const areMerging = (light: Light, a: Signals, b: Signals): boolean =>
+  hasRelation(light, a, b, ({ isMerge }) => isMerge);
 
 const mustYield = (light: Light, a: Signals, b: Signals): boolean =>
-  relations(light, a, b).every((relation) => !relation.isFoe || relation.mustYield);
+  !hasRelation(light, a, b, (relation) => relation.isFoe && !relation.mustYield);
 
 /** True if the network does not rule out that two signal groups without foes meet. */
 const mayMeet = (light: Light, a: Signals, b: Signals): boolean => {
@@ -152,10 +155,11 @@ const mayMeet = (light: Light, a: Signals, b: Signals): boolean => {
     signals
       .filter(({ kind }) => kind !== 'pedestrian')
       .flatMap(({ movements }) => movements.map(({ to, toLane }) => `${to}_${toLane}`));
+  const otherTargets = listTargets(b);
   return (
     new Set([...a, ...b].flatMap(({ junctions }) => junctions)).size > 1 ||
-    relations(light, a, b).some(({ isMerge }) => isMerge) ||
-    listTargets(a).some((lane) => listTargets(b).includes(lane))
+    areMerging(light, a, b) ||
+    listTargets(a).some((lane) => otherTargets.includes(lane))
   );
 };
 
@@ -184,7 +188,7 @@ export const computeGroupRelations = (
       } else if (isApart(a, b) && mayMeet(light, a.signals, b.signals)) {
         pairs.conflicts.push([a.id, b.id]);
         pairs.assumed.push([a.id, b.id]);
-      } else if (relations(light, a.signals, b.signals).some(({ isMerge }) => isMerge)) {
+      } else if (areMerging(light, a.signals, b.signals)) {
         pairs.merges.push([a.id, b.id]);
       }
     }

@@ -35,13 +35,12 @@ export const computeConflicts = (lamps: readonly PhasedGroup[], phases: readonly
    */
   const isAcrossStreet = (turn: PhasedGroup, crossing: PhasedGroup) => {
     const [phase = 0] = crossing.protectedBy;
+    if (crossing.group.kind !== 'pedestrian' || turn.permittedBy.includes(phase)) return false;
+    if (!canOverlap(phases, turn.permittedBy, [phase])) return false;
     const beside = lamps.flatMap(({ movements }) =>
       movements.filter((one) => one.turn === 's' && one.protectedBy.includes(phase)),
     );
     return (
-      crossing.group.kind === 'pedestrian' &&
-      !turn.permittedBy.includes(phase) &&
-      canOverlap(phases, turn.permittedBy, [phase]) &&
       beside.length > 0 &&
       turn.movements.every((own) => own.turn === 'r' && beside.every((one) => isOpposite(own, one)))
     );

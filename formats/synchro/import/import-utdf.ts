@@ -2,6 +2,7 @@
  * Converts a UTDF file, Synchro's format for street networks and signal timing, into a district.
  * Each controller becomes one intersection, and each timing plan becomes a district plan.
  */
+import type { ReportActivity } from '../../../protocol/activity.ts';
 import {
   CITY_INTERSECTIONS_MAX,
   type NumberedIntersection,
@@ -61,6 +62,7 @@ export interface UtdfOptions extends DistrictNameOptions {
   readonly isScheduled?: boolean;
   /** Controllers whose timing replaces that of the file's first plan. */
   readonly replacements?: readonly Controller[];
+  readonly onProgress?: ReportActivity | undefined;
 }
 
 /**
@@ -91,7 +93,15 @@ export const importFileTables = (tables: Tables, options: UtdfOptions): Imported
 /** Converts tables in which `plan` is already selected. */
 export const importTables = (
   tables: Tables,
-  { plan, plans: timingPlans, isScheduled = false, only, replacements = [], ...named }: UtdfOptions,
+  {
+    plan,
+    plans: timingPlans,
+    isScheduled = false,
+    only,
+    replacements = [],
+    onProgress,
+    ...named
+  }: UtdfOptions,
 ): ImportedDistrict => {
   const warnings = new Map<string, Warning>();
   // A cell may be read several times, but is reported once.
@@ -114,9 +124,10 @@ export const importTables = (
   const reported = new Set(unread.map(({ message }) => message));
   const later = readLaterPlans(others, { first: usable, knownIds, reported }, warn);
   const streets = readStreets(tables, warn);
-  const imported = usable.map((controller) =>
-    importController(controller, { first, later, isScheduled, streets, warn }),
-  );
+  const imported = usable.map((controller, k) => {
+    onProgress?.(`converting signal ${k + 1} of ${usable.length}`);
+    return importController(controller, { first, later, isScheduled, streets, warn });
+  });
   findUnsupportedFeatures(imported.map(({ versions }) => versions)).forEach(warn);
   const intersections = imported.map(
     ({ description: { id, ...rest }, nodes }, k): NumberedIntersection => {

@@ -69,11 +69,11 @@ const awaitsCall = (versions: Versions, number: number): boolean => {
 };
 
 /** Builds the groups of one plan. A crossing keeps the file's recall, because it may lack a button. */
-const buildPlanGroups = (controller: Controller, versions: Versions): PhasedGroup[] => {
+const buildPlanGroups = (controller: Controller, versions: Versions): readonly PhasedGroup[] => {
+  if (versions.length === 1) return buildSignalGroups(controller);
   const build = (source: Controller) =>
     buildSignalGroups(withActuationOf(versions[0].controller, source));
   const original = build(controller);
-  if (versions.length === 1) return original;
   const effective = build(withEffectiveRecalls(controller, versions));
   return original.map((phased, k) => (phased.movements.length > 0 && effective[k]) || phased);
 };

@@ -2,10 +2,12 @@
  * Builds the signal groups of a controller: one for the movements of an approach that always show
  * the same indication, one for each crossing, and one for each dummy phase that holds all traffic.
  */
+
 import { roundToMs } from '../../../protocol/arithmetic.ts';
 import { RED_S_MIN } from '../../../protocol/district/cycle-greens.ts';
 import type { NumberedIntersection } from '../../../protocol/district/district.ts';
 import { DEFAULT_MIN_RED_S } from '../../../protocol/district/signal-rules.ts';
+import { memoise } from '../../../protocol/memoise.ts';
 import { numberDuplicates } from '../../import/group-names.ts';
 import type { Controller } from '../utdf/controller.ts';
 import { sumSplits } from '../utdf/cycle-time.ts';
@@ -34,7 +36,7 @@ export const timingPhasesOf = ({ protectedBy, permittedBy }: GroupPhases): reado
 export const approachNameOf = ({ node, heading, from }: Movement): string =>
   `${node}.${HEADINGS[heading]}-${from}`;
 
-export const buildSignalGroups = (controller: Controller): PhasedGroup[] => {
+export const buildSignalGroups = memoise((controller: Controller): readonly PhasedGroup[] => {
   const timeline = buildTimeline(controller);
   const sets = groupMovements(controller);
   const walks = controller.phases.filter(({ walkS }) => walkS > 0);
@@ -55,7 +57,7 @@ export const buildSignalGroups = (controller: Controller): PhasedGroup[] => {
   if (served.length === 0) return [];
   const dummies = findHoldPhases(timeline, served);
   return [...served, ...dummies.map((phase) => withPhase(phase, buildDummyGroup(phase)))];
-};
+});
 
 const withPhase = ({ number }: Phase, group: NumberedGroup): PhasedGroup => ({
   group,

@@ -1,8 +1,8 @@
 /** Arithmetic on times within a signal cycle, in seconds. */
-import { mod, roundToMs } from '../../../protocol/arithmetic.ts';
+import { mod, remainderOf, roundToMs } from '../../../protocol/arithmetic.ts';
 
 export const wrapToCycle = (seconds: number, cycleS: number): number =>
-  roundToMs(mod(seconds, cycleS)) % cycleS;
+  remainderOf(roundToMs(mod(seconds, cycleS)), cycleS);
 
 export const sumSplits = (parts: readonly { readonly splitS: number }[]): number =>
   roundToMs(parts.reduce((sum, { splitS }) => sum + splitS, 0));

@@ -50,10 +50,9 @@ export const findGreenConflicts = ({ movements, phases }: Controller): GreenConf
  */
 export const pathsCross = (one: Path, other: Path): boolean => {
   if (one.node !== other.node || one.heading === other.heading) return false;
-  const [from, to, otherFrom, otherTo] = [one, other].flatMap((movement) => [
-    3 * POINTS.indexOf(HEADINGS[movement.heading]) - 1,
-    3 * POINTS.indexOf(movement.exit ?? defaultExitOf(movement)) + 1,
-  ]) as [number, number, number, number];
+  const entryOf = ({ heading }: Path) => 3 * POINTS.indexOf(HEADINGS[heading]) - 1;
+  const exitOf = (path: Path) => 3 * POINTS.indexOf(path.exit ?? defaultExitOf(path)) + 1;
+  const [from, to, otherFrom, otherTo] = [entryOf(one), exitOf(one), entryOf(other), exitOf(other)];
   const positionCount = 3 * POINTS.length;
   const clockwiseDistance = (position: number) => (position - from + positionCount) % positionCount;
   const isBefore = (position: number) => clockwiseDistance(position) < clockwiseDistance(to);

@@ -11,6 +11,9 @@ const PERCENT = { min: 0, max: 100 };
 const IDEAL_FLOW_VPH = 1900;
 const GRADES = { min: -50, max: 50 };
 export const STANDARD_LANE_WIDTH_M = 3.6576;
+const COLUMNS = ALL_HEADINGS.flatMap((heading) =>
+  Object.entries(TURNS).map(([code, turn]) => ({ key: `${heading}${code}`, heading, turn })),
+);
 
 /** True for a cell such as 1.200 that was parsed as a decimal, but probably means thousands. */
 export const isAmbiguousCount = (cell = '', value = 0): boolean =>
@@ -30,32 +33,29 @@ export const readLaneColumns = (
   const cellsOf = (key: string) =>
     readCells(tables, { table: 'Lanes', node, records, key, label: key.toUpperCase() }, warn);
   const exists = (key: string) => ['lanes', 'volume'].some((name) => records?.get(name)?.has(key));
-  const keys = ALL_HEADINGS.flatMap((heading) =>
-    Object.entries(TURNS).map(([code, turn]) => ({ key: `${heading}${code}`, heading, turn })),
-  );
   // The area type belongs to the node, and stands in any one column.
-  const isTownCentre = keys.some(({ key }) => cellsOf(key).optional('CBD', integers(0, 1)) === 1);
-  const columns = keys
-    .filter(({ key }) => exists(key))
-    .map(({ key, heading, turn }) => {
-      const cells = cellsOf(key);
-      const column = { table: 'Links', node, records: tables.links.get(node), key: heading };
-      const link = readCells(tables, { ...column, label: heading.toUpperCase() }, warn);
-      return {
-        node,
-        key,
-        heading,
-        turn,
-        from: link.text('Up ID') ?? cells.text('Up Node') ?? '',
-        to: cells.text('Dest Node') ?? '',
-        gradePercent:
-          cellsOf(`${heading}t`).optional('Grade', GRADES) ?? link.optional('Grade', GRADES) ?? 0,
-        isTownCentre,
-        ...readGeometry(cells, lengthM),
-        ...readTraffic(cells, { hasIdealFlows: records?.has('idealflow') === true }),
-        ...readControl(cells),
-      };
-    });
+  const isTownCentre =
+    records?.has('cbd') === true &&
+    COLUMNS.some(({ key }) => cellsOf(key).optional('CBD', integers(0, 1)) === 1);
+  const columns = COLUMNS.filter(({ key }) => exists(key)).map(({ key, heading, turn }) => {
+    const cells = cellsOf(key);
+    const column = { table: 'Links', node, records: tables.links.get(node), key: heading };
+    const link = readCells(tables, { ...column, label: heading.toUpperCase() }, warn);
+    return {
+      node,
+      key,
+      heading,
+      turn,
+      from: link.text('Up ID') ?? cells.text('Up Node') ?? '',
+      to: cells.text('Dest Node') ?? '',
+      gradePercent:
+        cellsOf(`${heading}t`).optional('Grade', GRADES) ?? link.optional('Grade', GRADES) ?? 0,
+      isTownCentre,
+      ...readGeometry(cells, lengthM),
+      ...readTraffic(cells, { hasIdealFlows: records?.has('idealflow') === true }),
+      ...readControl(cells),
+    };
+  });
   return restrictTurnsOnRed(tables, columns, warn);
 };
 

@@ -119,8 +119,11 @@ export const readMovements = (
 export const findExit = (
   { links }: Tables,
   { node, to }: Pick<Movement, 'node' | 'to'>,
-): string | undefined =>
-  Object.entries(HEADINGS).find(([back]) => links.get(node)?.get('upid')?.get(back) === to)?.[1];
+): string | undefined => {
+  const upstream = links.get(node)?.get('upid');
+  const back = ALL_HEADINGS.find((heading) => upstream?.get(heading) === to);
+  return back && HEADINGS[back];
+};
 
 /**
  * Returns the phases of the lane that a left or right turn without a lane shares. At a T junction,
@@ -147,11 +150,10 @@ const isHeading = (text: string | undefined): text is Heading =>
 
 /** Reads the records `Phase1` to `Phase4`, or `PermPhase1` to `PermPhase4`. */
 export const readSlots = (cells: Cells, prefix: string) =>
-  PHASE_SLOTS.flatMap((slot) => {
+  PHASE_SLOTS.map((slot) => {
     const record = `${prefix}${slot}`;
-    const phase = cells.optional(record, integers(FREE, 255));
-    return phase ? { record, phase } : [];
-  });
+    return { record, phase: cells.optional(record, integers(FREE, 255)) ?? 0 };
+  }).filter(({ phase }) => phase !== 0);
 
 /**
  * The clockwise angle from a movement's approach leg to its exit leg, in multiples of 45 degrees.

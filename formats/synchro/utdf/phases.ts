@@ -1,7 +1,10 @@
 /** Reads the phases of a controller from the table [Phases], and relates them by ring and barrier. */
+
 import { appendTo } from '../../../protocol/collections.ts';
+import { memoise } from '../../../protocol/memoise.ts';
 import { type Cells, integers, readCells, type Warn } from './cells.ts';
 import { wrapToCycle } from './cycle-time.ts';
+import type { Records } from './records.ts';
 import type { Tables } from './tables.ts';
 
 /** The values of the UTDF record `Recall`. */
@@ -62,20 +65,27 @@ export const readPhaseCells = (
 };
 
 /** Lists the phases of a controller that are in use, in ascending order. */
-export const listTimedPhases = ({ phases }: Tables, id: string): number[] => {
+export const listTimedPhases = ({ phases }: Tables, id: string): readonly number[] => {
+  const records = phases.get(id);
+  return records ? findTimedPhases(records) : [];
+};
+
+const findTimedPhases = memoise((records: Records): readonly number[] => {
   const keys = TIMING_RECORDS.flatMap((record) => [
-    ...(phases.get(id)?.get(record.toLowerCase())?.keys() ?? []),
+    ...(records.get(record.toLowerCase())?.keys() ?? []),
   ]);
   return [...new Set(keys)]
     .filter((key) => PHASE_COLUMN.test(key))
     .map((key) => Number(key.slice(1)))
     .sort((a, b) => a - b);
-};
+});
 
 /** True if every phase time of a controller is empty or 0. */
 export const hasNoPhaseTimes = ({ phases, number }: Tables, id: string): boolean =>
-  TIMING_RECORDS.flatMap((record) => [...(phases.get(id)?.get(record.toLowerCase()) ?? [])]).every(
-    ([key, cell]) => !PHASE_COLUMN.test(key) || number(cell) === 0,
+  TIMING_RECORDS.every((record) =>
+    [...(phases.get(id)?.get(record.toLowerCase()) ?? [])].every(
+      ([key, cell]) => !PHASE_COLUMN.test(key) || number(cell) === 0,
+    ),
   );
 
 /** True if any phase of a controller states its start. Each of its phases must then do so. */
@@ -195,8 +205,10 @@ export const canOverlap = (
   some: readonly number[],
   others: readonly number[],
 ): boolean =>
-  selectPhases(phases, some).some((a) =>
-    selectPhases(phases, others).some((b) => areConcurrent(a, b)),
+  phases.some(
+    (a) =>
+      some.includes(a.number) &&
+      phases.some((b) => others.includes(b.number) && areConcurrent(a, b)),
   );
 
 /** Groups phases by barrier and then by ring. The phases of each ring are sorted by position. */

@@ -17,15 +17,23 @@ export const restrictTurnsOnRed = (
   columns: readonly LaneColumn[],
   warn: Warn,
 ): LaneColumn[] => {
-  const pathOf = (column: LaneColumn) => ({ ...column, exit: findExit(tables, column) });
+  const pathOf = ({ node, key, heading, turn, to }: LaneColumn) => ({
+    node,
+    key,
+    heading,
+    turn,
+    exit: findExit(tables, { node, to }),
+  });
   const used = columns.filter(({ lanes, volumeVph }) => lanes > 0 || volumeVph);
+  const paths = used.map(pathOf);
   return columns.map((column) => {
-    if (column.turn !== 'r' || !column.allowsTurnOnRed || !used.includes(column)) return column;
-    const crossed = used.filter((other) => pathsCross(pathOf(column), pathOf(other)));
+    const path = paths[used.indexOf(column)];
+    if (column.turn !== 'r' || !column.allowsTurnOnRed || !path) return column;
+    const crossed = paths.filter((other) => pathsCross(path, other));
     if (crossed.length === 0) return column;
     const [name, ...others] = [column, ...crossed].map(({ key }) => key.toUpperCase());
     // Without its destination, the direction of a path is only that of its heading.
-    const verb = pathOf(column).exit === undefined ? 'may cross' : 'crosses';
+    const verb = path.exit === undefined ? 'may cross' : 'crosses';
     if (!column.isFree) {
       warn({
         place: column.node,

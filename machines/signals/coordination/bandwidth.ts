@@ -14,7 +14,7 @@
  * for any number of intersections. A test compares the result with an exhaustive search over all
  * offsets.
  */
-import { mod } from '../../../protocol/arithmetic.ts';
+import { mod, remainderOf } from '../../../protocol/arithmetic.ts';
 
 /** A green interval, in seconds from the start of its intersection's cycle. */
 export interface GreenWindow {
@@ -117,11 +117,12 @@ const findBestInboundTime = (stops: readonly TwoWayStop[], cycleS: number) => {
   for (let passS = 0; passS < cycleS; passS += SEARCH_STEP_S) {
     let sumS = Number.POSITIVE_INFINITY;
     for (const { lengthS, mismatchS } of constraints) {
-      const wrappedS = (mismatchS + passS + cycleS / 2) % cycleS;
+      const wrappedS = remainderOf(mismatchS + passS + cycleS / 2, cycleS);
       sumS = Math.min(
         sumS,
         lengthS - 2 * Math.abs((wrappedS < 0 ? wrappedS + cycleS : wrappedS) - cycleS / 2),
       );
+      if (sumS <= best.sumS) break;
     }
     if (sumS > best.sumS + 1e-9) best = { sumS, passS };
   }

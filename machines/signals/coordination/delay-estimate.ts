@@ -21,6 +21,7 @@ import type { Plan } from '../../../protocol/district/plan.ts';
 import { streetOf } from '../../../protocol/district/queries.ts';
 import type { Flows, LaneGroup } from '../intersection-model/lane-groups.ts';
 import { listTimings, type SignalTiming } from '../signal-control/plans/existing-timing.ts';
+import { createProfile, nextSecond } from './flow-profile.ts';
 import {
   computeGreenShare,
   computeOverflowDelayS,
@@ -216,16 +217,19 @@ export const dispersePlatoon = (
 ): Float64Array => {
   const frontS = FRONT_TRAVEL_FACTOR * travelS;
   const smoothing = 1 / (1 + DISPERSION * frontS);
-  const arriving = new Float64Array(Math.round(to.cycleS));
+  const arriving = createProfile(Math.round(to.cycleS));
   const period = Math.max(leaving.length, arriving.length);
   const shift = Math.round(mod(from.offsetS - to.offsetS + frontS + ACCELERATION_LOSS_S, period));
   let flow = 0;
+  let second = 0;
+  let index = (period + shift) % arriving.length;
   // The first period only finds the flow with which the second begins.
   for (let k = 0; k < 2 * period; k += 1) {
-    flow += smoothing * ((leaving[k % leaving.length] ?? 0) - flow);
+    flow += smoothing * ((leaving[second] ?? 0) - flow);
+    second = nextSecond(second, leaving.length);
     if (k < period) continue;
-    const index = (k + shift) % arriving.length;
     arriving[index] = (arriving[index] ?? 0) + (flow * arriving.length) / period;
+    index = nextSecond(index, arriving.length);
   }
   return arriving;
 };

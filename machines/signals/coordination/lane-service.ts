@@ -5,6 +5,7 @@
  * Sources: Robertson, "TRANSYT: a traffic network study tool" (1969) for the profiles. Highway
  * Capacity Manual 2000, equation 16-12, for the delay of residual queues.
  */
+
 import { mod } from '../../../protocol/arithmetic.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { resolvePlanStages } from '../../../protocol/district/plan-windows.ts';
@@ -17,6 +18,7 @@ import {
 } from '../intersection-model/lane-groups.ts';
 import { findCycleGreens, type SignalTiming } from '../signal-control/plans/existing-timing.ts';
 import type { DesignFlow } from './flow-history.ts';
+import { createProfile, sumProfile } from './flow-profile.ts';
 import { computeStageWindows } from './green-windows.ts';
 
 /** The analysis period, in hours: the time for which the flows are assumed to last. */
@@ -175,12 +177,8 @@ const listGreens = (
 };
 
 /** Returns the fraction of the cycle that is effective green. */
-export const computeGreenShare = (capacity: Float64Array): number => {
-  // With `reduce`, this function takes a fifth of a search's time.
-  let sum = 0;
-  for (let k = 0; k < capacity.length; k += 1) sum += capacity[k] ?? 0;
-  return clampShare(sum / capacity.length);
-};
+export const computeGreenShare = (capacity: Float64Array): number =>
+  clampShare(sumProfile(capacity) / capacity.length);
 
 const clampShare = (share: number): number => Math.min(1, Math.max(SHARE_MIN, share));
 
@@ -262,24 +260,22 @@ export const dischargeQueue = (
 ): Discharge => {
   const { length } = capacity;
   const rate = 1 / Math.min(ratio, computeGreenShare(capacity));
-  const departures = new Float64Array(length);
+  const departures = createProfile(length);
   let queue = 0;
+  // A first round finds the queue with which the cycle begins.
+  for (let k = 0; k < length; k += 1)
+    queue = Math.max(0, queue + ((arrivals ? (arrivals[k] ?? 1) : 1) - rate * (capacity[k] ?? 0)));
   let waited = 0;
   let stopped = 0;
-  // The first round only finds the queue with which the cycle begins.
-  for (let round = 0; round < 2; round += 1) {
-    waited = 0;
-    stopped = 0;
-    for (let k = 0; k < length; k += 1) {
-      const arriving = arrivals?.[k] ?? 1;
-      const growth = arriving - rate * (capacity[k] ?? 0);
-      const next = Math.max(0, queue + growth);
-      const queuedFraction = next > 0 ? 1 : queue > 0 ? queue / -growth : 0;
-      waited += (queuedFraction * (queue + next)) / 2;
-      stopped += queuedFraction * arriving;
-      departures[k] = queue + arriving - next;
-      queue = next;
-    }
+  for (let k = 0; k < length; k += 1) {
+    const arriving = arrivals ? (arrivals[k] ?? 1) : 1;
+    const growth = arriving - rate * (capacity[k] ?? 0);
+    const next = Math.max(0, queue + growth);
+    const queuedFraction = next > 0 ? 1 : queue > 0 ? queue / -growth : 0;
+    waited += (queuedFraction * (queue + next)) / 2;
+    stopped += queuedFraction * arriving;
+    departures[k] = queue + arriving - next;
+    queue = next;
   }
   return { waitS: waited / length, stopped: stopped / length, departures };
 };

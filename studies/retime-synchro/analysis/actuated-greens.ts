@@ -11,7 +11,9 @@
 import type { Timing } from '../../../formats/synchro/utdf/controller.ts';
 import { wrapToCycle } from '../../../formats/synchro/utdf/cycle-time.ts';
 import { changeOf, type Phase, RECALL } from '../../../formats/synchro/utdf/phases.ts';
-import { roundToMs, sumOf } from '../../../protocol/arithmetic.ts';
+import { roundToMs } from '../../../protocol/arithmetic.ts';
+import { assert } from '../../../protocol/assert.ts';
+import { sumFlows } from './lane-groups.ts';
 import { type PhaseDemand, SNEAKERS } from './phase-demand.ts';
 
 export interface RunningPhase extends Phase {
@@ -52,15 +54,25 @@ type Barrier = readonly (readonly Slot[])[];
 /** Returns the split of a phase that starts at its `startS`, or 0 if it is skipped. */
 type SplitRule = (slot: Slot, cycleS: number) => number;
 
+/** On Node.js 20, a spread that adds a property takes ten times as long, and a search needs many. */
+const toRunningPhase = (
+  phase: Phase,
+  times: Pick<RunningPhase, 'startS' | 'splitS' | 'meanGreenS'>,
+): RunningPhase => Object.assign({}, phase, times);
+
 export const runFullSplits = (timing: Timing): RunningTiming => ({
   ...timing,
-  phases: timing.phases.map((phase) => ({ ...phase, meanGreenS: phase.splitS - changeOf(phase) })),
+  phases: timing.phases.map((phase) => {
+    const { startS, splitS } = phase;
+    return toRunningPhase(phase, { startS, splitS, meanGreenS: splitS - changeOf(phase) });
+  }),
 });
 
 const createSlots = ({ phases }: Timing, demands: readonly PhaseDemand[]): Slot[] =>
-  phases.flatMap((phase, k): Slot | [] => {
+  phases.map((phase, k) => {
     const demand = demands[k];
-    return demand ? { phase, demand, dueS: 0, startS: 0, splitS: 0 } : [];
+    assert(demand !== undefined, 'every phase has a demand');
+    return { phase, demand, dueS: 0, startS: 0, splitS: 0 };
   });
 
 /** `demands` are in the order of the phases. */
@@ -101,13 +113,14 @@ export const estimateActuatedTiming = (
   return {
     cycleS: isCoordinated ? timing.cycleS : cycleS,
     offsetS: timing.offsetS,
-    phases: sums.map(({ slot: { phase }, startS, splitS, greenS, served }) => ({
-      ...phase,
-      startS: wrapToCycle(startS / SCENARIOS.length, cycleS),
-      splitS:
-        served > 0 ? splitS / served : Math.min(phase.splitS, phase.minGreenS + changeOf(phase)),
-      meanGreenS: greenS / SCENARIOS.length,
-    })),
+    phases: sums.map(({ slot: { phase }, startS, splitS, greenS, served }) =>
+      toRunningPhase(phase, {
+        startS: wrapToCycle(startS / SCENARIOS.length, cycleS),
+        splitS:
+          served > 0 ? splitS / served : Math.min(phase.splitS, phase.minGreenS + changeOf(phase)),
+        meanGreenS: greenS / SCENARIOS.length,
+      }),
+    ),
   };
 };
 
@@ -155,7 +168,9 @@ const arrangeBarriers = (slots: readonly Slot[], cycleS: number): Barrier[] => {
     else if (rings) rings.push([slot]);
     else barriers.push([[slot]]);
   }
-  const main = barriers.find((rings) => rings.flat().some(({ demand }) => demand.isMain));
+  const main = barriers.find((rings) =>
+    rings.some((ring) => ring.some(({ demand }) => demand.isMain)),
+  );
   const startOf = (rings: Barrier | undefined) => rings?.[0]?.[0]?.phase.startS ?? 0;
   const offsetOf = (rings: Barrier) =>
     wrapToCycle(startOf(rings) - startOf(main), cycleS) || cycleS;
@@ -240,7 +255,7 @@ const computeSplitS = (slot: Slot, { percentile, z }: Scenario, cycleS: number):
     phase.recall === RECALL.restInWalk ||
     (phase.walkS > 0 && arrives(pedestriansPerHour));
   const isRecalled = isMain || phase.recall !== RECALL.none;
-  if (!walks && !isRecalled && !arrives(sumOf(lanes.map(({ flowVph }) => flowVph)))) return 0;
+  if (!walks && !isRecalled && !arrives(sumFlows(lanes))) return 0;
   let greenS = Math.max(phase.minGreenS, walks ? phase.walkS + phase.flashingDontWalkS : 0);
   for (const { queuingVph, dischargeVph, blockedShare } of lanes) {
     const mean = (queuingVph * cycleS) / 3600;

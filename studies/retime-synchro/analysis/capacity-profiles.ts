@@ -3,17 +3,24 @@
  * evaluation of `machines/signals/coordination` takes. An actuated phase has its average green. Permitted
  * turns and turns on red use the gaps in the conflicting traffic once its queue has cleared.
  */
+
 import type { Timing } from '../../../formats/synchro/utdf/controller.ts';
 import { wrapToCycle } from '../../../formats/synchro/utdf/cycle-time.ts';
 import type { LaneColumn } from '../../../formats/synchro/utdf/lane-column.ts';
 import { defaultExitOf, HEADINGS } from '../../../formats/synchro/utdf/movements.ts';
 import { changeOf, selectPhases } from '../../../formats/synchro/utdf/phases.ts';
 import {
+  createProfile,
+  nextSecond,
+  sumProfile,
+} from '../../../machines/signals/coordination/flow-profile.ts';
+import {
   computeGreenShare,
   type Discharge,
   dischargeQueue,
 } from '../../../machines/signals/coordination/lane-service.ts';
-import { mod, sumOf } from '../../../protocol/arithmetic.ts';
+import { mod, remainderOf, sumOf } from '../../../protocol/arithmetic.ts';
+import { memoise } from '../../../protocol/memoise.ts';
 import { estimateActuatedTiming, type RunningTiming, runFullSplits } from './actuated-greens.ts';
 import { isLeft, isRight, type LaneGroup, sumFlows } from './lane-groups.ts';
 import { groupsOf, isActuated, type Signal } from './network.ts';
@@ -54,6 +61,8 @@ const NO_FLOWS = new Float64Array();
 const ROUNDING_S = 0.25;
 /** Keeps the ratio finite if a split is much shorter than the average green. */
 const CAPACITY_MIN_VPH = 1;
+/** An entry of the cache takes about 4 kB. */
+const CACHED_SERVICES_MAX = 1_000;
 
 /** A lane group with the traffic to which its turns yield. */
 interface Conflicts {
@@ -75,10 +84,10 @@ export const createServiceModel = (signal: Signal): ((timing: Timing) => ServedT
   // Without counts, nothing says that a phase ends early.
   const demands =
     isActuated(controller) && !missingCounts ? describeDemands(signal, conflicts) : undefined;
+  const serve = createGroupServer(conflicts);
   return ({ cycleS, offsetS, phases }) => {
     const timing = { cycleS, offsetS, phases };
     const running = demands ? estimateActuatedTiming(timing, demands) : runFullSplits(timing);
-    const greens = new Map(groups.map((group) => [group, computeGreen(group, running)]));
     // The capacity that a lane group would gain, or lose, if its phases ran for their splits.
     const reservesVph = new Map<LaneGroup, number>();
     demands?.forEach(({ lanes }, k) => {
@@ -89,13 +98,61 @@ export const createServiceModel = (signal: Signal): ((timing: Timing) => ServedT
           (reservesVph.get(group) ?? 0) + (unusedS * dischargeVph) / running.cycleS,
         );
     });
-    const services = new Map(
-      conflicts.map((one) => [
-        one.group,
-        serveGroup(one, running, { greens, reserveVph: reservesVph.get(one.group) ?? 0 }),
-      ]),
-    );
+    const services = new Map<LaneGroup, Service>();
+    for (const [group, { capacity, capacityVph, green, turnOnRedVph, isolated }] of serve(
+      running,
+    )) {
+      const { flowVph } = group;
+      const degree = flowVph / capacityVph;
+      const splitVph = Math.max(CAPACITY_MIN_VPH, capacityVph + (reservesVph.get(group) ?? 0));
+      const splitDegree = flowVph / splitVph;
+      services.set(group, {
+        capacity,
+        capacityVph,
+        degree,
+        splitDegree,
+        green,
+        turnOnRedVph,
+        isolated,
+      });
+    }
     return { cycleS, offsetS, phases, running, services };
+  };
+};
+
+/** The part of a service that depends only on the average cycle. */
+type RunningService = Omit<Service, 'degree' | 'splitDegree'>;
+
+/**
+ * A search adjusts one signal at a time, so only the latest signal has a cache. Its memory therefore
+ * does not grow with the study.
+ */
+const cache = { owner: {}, services: new Map<string, RunningService>() };
+
+/**
+ * Returns a function that serves all lane groups. A step of a search changes only a few phases, so
+ * the result of each lane group is cached by the times of its own phases and those of its foes.
+ */
+const createGroupServer = (conflicts: readonly Conflicts[]) => {
+  const dependencies = conflicts.map((one) => {
+    const { group, leftTurn, opposing, rightVph, merging } = one;
+    const related = [group, ...(leftTurn ? opposing : []), ...(rightVph === 0 ? [] : merging)];
+    return { one, numbers: [...related.flatMap(phaseNumbersOf), ...(leftTurn?.protectedBy ?? [])] };
+  });
+  return (running: Timing): (readonly [LaneGroup, RunningService])[] => {
+    const { cycleS, phases } = running;
+    const { services } = cache;
+    if (cache.owner !== conflicts || services.size > CACHED_SERVICES_MAX) services.clear();
+    cache.owner = conflicts;
+    const greenOf = createGreenLookup(running);
+    const times = phases.map(({ startS, splitS }) => `${startS} ${splitS}`);
+    return dependencies.map(({ one, numbers }, index) => {
+      const own = times.filter((_, k) => numbers.includes(phases[k]?.number ?? 0));
+      const key = `${index} ${cycleS} ${own}`;
+      const service = services.get(key) ?? serveGroup(one, running, greenOf);
+      services.set(key, service);
+      return [one.group, service];
+    });
   };
 };
 
@@ -103,23 +160,23 @@ export const createServiceModel = (signal: Signal): ((timing: Timing) => ServedT
 const describeDemands = (signal: Signal, conflicts: readonly Conflicts[]): PhaseDemand[] => {
   const { controller } = signal;
   // Their number is that of the existing splits, so that the demand does not depend on the timing.
-  const greens = new Map(conflicts.map(({ group }) => [group, computeGreen(group, controller)]));
+  const greenOf = createGreenLookup(controller);
   const lanes = conflicts
     .filter(({ group }) => !group.column.isFree)
     .map((one): LaneDemand => {
       const { group, leftTurn, leftShare, opposing } = one;
       const { column, flowVph, saturationVph } = group;
       const { protectedBy, permittedBy } = column;
-      const green = greens.get(group) ?? new Float64Array();
+      const green = greenOf(group);
       const redShare = 1 - computeGreenShare(green);
       const duringRedVph =
-        redShare > 0 ? averageOf(listFlowsOnRed(one, green, greens)) / redShare : 0;
+        redShare > 0 ? averageOf(listFlowsOnRed(one, green, greenOf)) / redShare : 0;
       const permitted = paintEffectiveGreen(permittedBy, column, controller);
       const inGapsVph =
         leftTurn === column && protectedBy.length > 0
           ? Math.min(
               flowVph * computeGreenShare(permitted),
-              saturationVph * computeGreenShare(computeLeftTurnCapacity(one, permitted, greens)),
+              saturationVph * computeGreenShare(computeLeftTurnCapacity(one, permitted, greenOf)),
             )
           : 0;
       const opposingRatio = sumOf(opposing.map((foe) => foe.flowVph / foe.saturationVph));
@@ -170,18 +227,18 @@ const findConflicts = (group: LaneGroup, groups: readonly LaneGroup[]): Conflict
 
 /** True if no phase serves a lane group, as for a free right turn. */
 export const isUnsignalised = (group: LaneGroup, { phases }: Timing): boolean =>
-  group.column.isFree || selectPhases(phases, phaseNumbersOf(group)).length === 0;
+  group.column.isFree || !phases.some(({ number }) => phaseNumbersOf(group).includes(number));
 
 /** Lanes that only turns use may have their phases in the columns of those turns. */
-export const phaseNumbersOf = ({ column, streams }: LaneGroup): number[] => {
+export const phaseNumbersOf = memoise(({ column, streams }: LaneGroup): readonly number[] => {
   const list = ({ protectedBy, permittedBy }: LaneColumn) => [...protectedBy, ...permittedBy];
   const own = list(column);
   return own.length > 0 ? own : streams.flatMap((stream) => list(stream.column));
-};
+});
 
 const computeGreen = (group: LaneGroup, timing: Timing): Float64Array =>
   isUnsignalised(group, timing)
-    ? new Float64Array(Math.round(timing.cycleS)).fill(1)
+    ? createProfile(Math.round(timing.cycleS)).fill(1)
     : paintEffectiveGreen(phaseNumbersOf(group), group.column, timing);
 
 /** A green that continues into the next of the phases loses no time between them. */
@@ -190,7 +247,7 @@ const paintEffectiveGreen = (
   { lostTimeAdjustS }: LaneColumn,
   { phases, cycleS }: Timing,
 ): Float64Array => {
-  const profile = new Float64Array(Math.round(cycleS));
+  const profile = createProfile(Math.round(cycleS));
   const scale = profile.length / cycleS;
   const own = selectPhases(phases, numbers);
   for (const phase of own) {
@@ -204,7 +261,7 @@ const paintEffectiveGreen = (
     const from = (phase.startS + START_UP_LOSS_S) * scale;
     const until = (endS + START_UP_LOSS_S - lostS) * scale;
     for (let k = Math.floor(from); k < until && from < until; k += 1) {
-      const index = k % profile.length;
+      const index = remainderOf(k, profile.length);
       profile[index] = Math.min(
         1,
         (profile[index] ?? 0) + Math.min(until, k + 1) - Math.max(from, k),
@@ -214,36 +271,43 @@ const paintEffectiveGreen = (
   return profile;
 };
 
-type Greens = ReadonlyMap<LaneGroup, Float64Array>;
+type GreenLookup = (group: LaneGroup) => Float64Array;
 
-const serveGroup = (
-  conflicts: Conflicts,
-  timing: Timing,
-  { greens, reserveVph }: { greens: Greens; reserveVph: number },
-): Service => {
+/** Returns a function that computes the effective green of each lane group at most once. */
+const createGreenLookup = (timing: Timing): GreenLookup => {
+  const greens = new Map<LaneGroup, Float64Array>();
+  return (group) => {
+    const green = greens.get(group) ?? computeGreen(group, timing);
+    greens.set(group, green);
+    return green;
+  };
+};
+
+const serveGroup = (conflicts: Conflicts, timing: Timing, greenOf: GreenLookup): RunningService => {
   const { group, leftTurn } = conflicts;
   const { column, flowVph, saturationVph, pedestrianFactor } = group;
-  const green = greens.get(group) ?? new Float64Array();
-  const capacity = green.slice();
+  const green = greenOf(group);
+  const { length } = green;
+  const capacity = createProfile(length);
+  capacity.set(green);
   if (leftTurn || pedestrianFactor < 1) {
     const arrow = paintEffectiveGreen((leftTurn ?? column).protectedBy, column, timing);
-    const permitted = green.map((share, k) => Math.max(0, share - (arrow[k] ?? 0)));
+    const permitted = createProfile(length);
+    for (let k = 0; k < length; k += 1)
+      permitted[k] = Math.max(0, (green[k] ?? 0) - (arrow[k] ?? 0));
     const usable = leftTurn
-      ? computeLeftTurnCapacity(conflicts, permitted, greens)
+      ? computeLeftTurnCapacity(conflicts, permitted, greenOf)
       : permitted.map((share) => share * pedestrianFactor);
-    for (let k = 0; k < green.length; k += 1)
+    for (let k = 0; k < length; k += 1)
       capacity[k] = (green[k] ?? 0) - (permitted[k] ?? 0) + (usable[k] ?? 0);
   }
   // Only the gaps that are used count as capacity, so the profile keeps the queue that waits for them.
-  const onRedVph = listFlowsOnRed(conflicts, green, greens);
+  const onRedVph = listFlowsOnRed(conflicts, green, greenOf);
   for (let k = 0; k < onRedVph.length; k += 1)
     capacity[k] = (capacity[k] ?? 0) + (onRedVph[k] ?? 0) / saturationVph;
-  const capacityVph = saturationVph * computeGreenShare(capacity);
   return {
     capacity,
-    capacityVph,
-    degree: flowVph / capacityVph,
-    splitDegree: flowVph / Math.max(CAPACITY_MIN_VPH, capacityVph + reserveVph),
+    capacityVph: saturationVph * computeGreenShare(capacity),
     green,
     turnOnRedVph: averageOf(onRedVph),
     isolated: dischargeQueue(capacity, flowVph / saturationVph),
@@ -264,14 +328,14 @@ const computeGapProfile = (
   foes: readonly LaneGroup[],
   { criticalS, followUpS }: typeof LEFT_TURN_GAPS,
   {
-    greens,
+    greenOf,
     length,
     flowOf,
-  }: { greens: Greens; length: number; flowOf: (foe: LaneGroup) => number },
+  }: { greenOf: GreenLookup; length: number; flowOf: (foe: LaneGroup) => number },
 ): Float64Array => {
-  const gaps = new Float64Array(length).fill(3600 / followUpS);
+  const gaps = createProfile(length).fill(3600 / followUpS);
   for (const foe of foes) {
-    const green = greens.get(foe) ?? new Float64Array(length);
+    const green = greenOf(foe);
     const ratio = foe.flowVph / foe.saturationVph;
     const factor = computeGapFactor(flowOf(foe), { criticalS, followUpS });
     const { departures } = dischargeQueue(green, ratio);
@@ -288,17 +352,22 @@ const computeGapProfile = (
 const computeLeftTurnCapacity = (
   { group, opposing, leftShare }: Conflicts,
   permitted: Float64Array,
-  greens: Greens,
+  greenOf: GreenLookup,
 ): Float64Array => {
   const { length } = permitted;
   const laneVph = group.saturationVph / group.effectiveLanes;
   const gaps = computeGapProfile(opposing, LEFT_TURN_GAPS, {
-    greens,
+    greenOf,
     length,
     flowOf: ({ flowVph }) => flowVph,
   });
-  const usable = permitted.map((share, k) => share * Math.min(1, (gaps[k] ?? 0) / laneVph));
-  const last = permitted.findIndex((share, k) => share > 0 && permitted[(k + 1) % length] === 0);
+  const usable = createProfile(length);
+  let last = -1;
+  for (let k = 0; k < length; k += 1) {
+    const share = permitted[k] ?? 0;
+    usable[k] = share * Math.min(1, (gaps[k] ?? 0) / laneVph);
+    if (last < 0 && share > 0 && permitted[nextSecond(k, length)] === 0) last = k;
+  }
   let missingS = (SNEAKERS * 3600) / laneVph - length * computeGreenShare(usable);
   for (let step = 0; missingS > 0 && step < length; step += 1) {
     const k = mod(last - step, length);
@@ -309,23 +378,24 @@ const computeLeftTurnCapacity = (
   if (leftShare === 1) return usable;
   // In a shared lane, each left turn takes the time of several through vehicles.
   const equivalent = computeGreenShare(permitted) / computeGreenShare(usable);
-  return permitted.map((share) => share / (1 + leftShare * (equivalent - 1)));
+  for (let k = 0; k < length; k += 1)
+    usable[k] = (permitted[k] ?? 0) / (1 + leftShare * (equivalent - 1));
+  return usable;
 };
 
 /** Returns the flow on red in each second, or an empty profile if nobody may turn on red. */
 const listFlowsOnRed = (
   { group, merging, rightVph }: Conflicts,
   green: Float64Array,
-  greens: Greens,
+  greenOf: GreenLookup,
 ): Float64Array => {
   if (rightVph === 0) return NO_FLOWS;
   const gapsVph = computeGapProfile(merging, TURN_ON_RED_GAPS, {
-    greens,
+    greenOf,
     length: green.length,
     flowOf: (foe) => foe.flowVph / foe.effectiveLanes,
   });
   return computeFlowOnRed({ group, rightVph, green, gapsVph });
 };
 
-const averageOf = (profile: Float64Array): number =>
-  profile.reduce((sum, value) => sum + value, 0) / (profile.length || 1);
+const averageOf = (profile: Float64Array): number => sumProfile(profile) / (profile.length || 1);

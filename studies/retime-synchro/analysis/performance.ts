@@ -36,19 +36,20 @@ export const VEHICLE_SPACING_M = 7.62;
 export const assessSignal = (signal: Signal, traffic: Traffic): GroupPerformance[] =>
   signal.approaches.flatMap((approach) => assessApproach(approach, traffic));
 
-export const assessApproach = (approach: Approach, traffic: Traffic): GroupPerformance[] =>
-  [...(traffic.discharges.get(approach) ?? [])].flatMap(([group, { waitS, stopped }]) => {
-    const { signal } = approach;
-    const timing = traffic.timings.get(signal);
+export const assessApproach = (approach: Approach, traffic: Traffic): GroupPerformance[] => {
+  const { signal } = approach;
+  const timing = traffic.timings.get(signal);
+  const filteringFactor = computeFilteringFactor(approach, traffic);
+  const groups: GroupPerformance[] = [];
+  for (const [group, { waitS, stopped }] of traffic.discharges.get(approach) ?? []) {
     const service = timing?.services.get(group);
-    if (!timing || !service || isUnsignalised(group, timing)) return [];
+    if (!timing || !service || isUnsignalised(group, timing)) continue;
     const { degree, splitDegree, capacityVph, turnOnRedVph } = service;
     const randomness =
-      computeActuationFactor(signal.controller, group, splitDegree) *
-      computeFilteringFactor(approach, traffic);
+      computeActuationFactor(signal.controller, group, splitDegree) * filteringFactor;
     const incrementalS = computeIncrementalDelayS(degree, capacityVph, randomness);
     const delayS = waitS + incrementalS + (STOP_LOSS_S * turnOnRedVph) / group.flowVph;
-    return {
+    groups.push({
       approach,
       group,
       flowVph: group.flowVph,
@@ -58,8 +59,10 @@ export const assessApproach = (approach: Approach, traffic: Traffic): GroupPerfo
       incrementalDelayS: incrementalS,
       levelOfService: degree > 1 ? 'F' : levelOfServiceOf(delayS),
       stoppedShare: Math.min(1, stopped),
-    };
-  });
+    });
+  }
+  return groups;
+};
 
 /** Returns the mean delay per vehicle, or 0 without traffic. */
 export const averageDelayS = (groups: readonly GroupPerformance[]): number =>

@@ -4,7 +4,12 @@
  * the whole street. Profiles are in each signal's local time: shifting signals together changes
  * nothing.
  */
+
 import { dispersePlatoon } from '../../../machines/signals/coordination/delay-estimate.ts';
+import {
+  createProfile,
+  repeatProfile,
+} from '../../../machines/signals/coordination/flow-profile.ts';
 import {
   type Discharge,
   dischargeQueue,
@@ -49,8 +54,9 @@ export const computeTraffic = (
 export const dischargeApproach = (approach: Approach, traffic: Traffic): Discharges => {
   const arrivals = computeArrivals(approach, traffic);
   const discharges = new Map<LaneGroup, Discharge>();
+  const services = traffic.timings.get(approach.signal)?.services;
   for (const group of approach.groups) {
-    const service = traffic.timings.get(approach.signal)?.services.get(group);
+    const service = services?.get(group);
     if (!service) continue;
     const ratio = group.flowVph / group.saturationVph;
     discharges.set(
@@ -82,28 +88,22 @@ export const computeArrivals = (
     return undefined;
   const inflowVph = sumFlows(feeder.sources);
   const share = Math.min(PLATOON_SHARE_MAX, inflowVph / sumFlows(groups));
-  const sources = feeder.sources.flatMap(({ approach, group, flowVph }) => {
-    const discharge = discharges.get(approach)?.get(group) ?? from.services.get(group)?.isolated;
-    return discharge
-      ? { departures: discharge.departures, weight: (share * flowVph) / inflowVph }
-      : [];
-  });
-  const leaving = new Float64Array(
-    Math.max(...sources.map(({ departures }) => departures.length)),
-  ).fill(1 - share);
-  for (const { departures, weight } of sources) {
-    const profile = repeatProfile(departures, leaving.length);
-    for (let k = 0; k < leaving.length; k += 1)
-      leaving[k] = (leaving[k] ?? 0) + weight * (profile[k] ?? 0);
+  const profiles = feeder.sources.map(
+    ({ approach, group }) =>
+      (discharges.get(approach)?.get(group) ?? from.services.get(group)?.isolated)?.departures,
+  );
+  const length = profiles.reduce((longest, one) => Math.max(longest, one?.length ?? 0), 0);
+  const leaving = createProfile(length).fill(1 - share);
+  for (const [index, { flowVph }] of feeder.sources.entries()) {
+    const departures = profiles[index];
+    if (departures)
+      addProfile(leaving, repeatProfile(departures, length), (share * flowVph) / inflowVph);
   }
   const ownS = to.running.cycleS;
   const cycleS = Math.round(ownS) * Math.max(1, Math.round(leaving.length / ownS));
   return dispersePlatoon(leaving, feeder.travelS, { from, to: { cycleS, offsetS: to.offsetS } });
 };
 
-export const repeatProfile = (profile: Float64Array, length: number): Float64Array => {
-  if (profile.length === length) return profile;
-  const repeated = new Float64Array(length);
-  for (let k = 0; k < length; k += 1) repeated[k] = profile[k % profile.length] ?? 0;
-  return repeated;
+const addProfile = (sum: Float64Array, profile: Float64Array, weight: number): void => {
+  for (let k = 0; k < sum.length; k += 1) sum[k] = (sum[k] ?? 0) + weight * (profile[k] ?? 0);
 };

@@ -7,11 +7,11 @@
  * cumulative arrivals A and departures D, a vehicle therefore stops at the place
  * m = A(t) − D(t − m / s). With even arrivals and one green, the last place is Synchro's median queue.
  */
+import { repeatProfile } from '../../../machines/signals/coordination/flow-profile.ts';
 import { dischargeQueue, PERIOD_H } from '../../../machines/signals/coordination/lane-service.ts';
-import { mod } from '../../../protocol/arithmetic.ts';
 import { assert } from '../../../protocol/assert.ts';
 import { type GroupPerformance, VEHICLE_SPACING_M } from './performance.ts';
-import { computeArrivals, repeatProfile, type Traffic } from './platoons.ts';
+import { computeArrivals, type Traffic } from './platoons.ts';
 
 export interface Queues {
   /** The median queue in the busiest lane. */
@@ -62,19 +62,19 @@ const findLastPlace = (
   saturation: number,
 ): number => {
   const { length } = arrivals;
-  const at = (profile: ArrayLike<number>, k: number) => profile[mod(k, length)] ?? 0;
+  const at = (profile: Float64Array, k: number) => profile[(k + length) % length] ?? 0;
   let balance = 0;
   const balances = arrivals.map((arriving, k) => (balance += arriving - at(departures, k)));
   // The queue is empty at some point of the cycle.
-  const lowest = Math.min(...balances);
+  const lowest = balances.reduce((a, b) => Math.min(a, b));
   const stacked = balances.map((one) => one - lowest);
   /** The vehicles at the end of each second that will still be waiting `ROLLING_S` later. */
   const waiting = stacked.map((queue, k) => {
     for (let later = 1; later <= ROLLING_S; later += 1) queue -= at(departures, k + later);
     return queue;
   });
-  const places = stacked.map((queue, k) => {
-    let place = queue;
+  const findPlace = (k: number) => {
+    let place = at(stacked, k);
     for (let lagS = 0; lagS < length; lagS += 1) {
       const departed = at(departures, k - lagS);
       const ahead = place - lagS * saturation;
@@ -83,13 +83,15 @@ const findLastPlace = (
       place += departed;
     }
     return place;
-  });
-  return Math.max(
-    ...places.map((place, k) => {
-      const [now, next] = [at(waiting, k), at(waiting, k + 1)];
-      if (now <= 0) return 0;
-      // The last vehicle that stops arrives within the next second.
-      return next < 0 ? place + (at(arrivals, k + 1) * now) / (now - next) : place;
-    }),
-  );
+  };
+  let last = 0;
+  for (let k = 0; k < length; k += 1) {
+    const now = at(waiting, k);
+    const next = at(waiting, k + 1);
+    if (now <= 0) continue;
+    // The last vehicle that stops arrives within the next second.
+    const joining = next < 0 ? (at(arrivals, k + 1) * now) / (now - next) : 0;
+    last = Math.max(last, findPlace(k) + joining);
+  }
+  return last;
 };

@@ -39,12 +39,10 @@ export const assessThroughTraffic = (
   stops: readonly ThroughStop[],
   traffic: Traffic,
 ): ThroughFigures => {
-  const trip = followThroughTrip(stops, traffic);
-  return {
-    ...trip,
-    travelTimeS: trip.delayS + (stops.at(-1)?.travelS ?? 0) - (stops[0]?.travelS ?? 0),
-    ...measureBand(stops, traffic),
-  };
+  const { delayS, stops: stopCount } = followThroughTrip(stops, traffic);
+  const travelTimeS = delayS + (stops.at(-1)?.travelS ?? 0) - (stops[0]?.travelS ?? 0);
+  const { bandwidthS, overlapS, cycleS } = measureBand(stops, traffic);
+  return { delayS, stops: stopCount, travelTimeS, bandwidthS, overlapS, cycleS };
 };
 
 export const measureBand = (stops: readonly ThroughStop[], traffic: Traffic): Band => {

@@ -3,12 +3,18 @@
  * that have turned in, first in, first out, but arrive at other times, so the means of a lane group
  * say little about them. Their profile is the probability of being at a stop line in each second.
  */
+import {
+  createProfile,
+  nextSecond,
+  repeatProfile,
+} from '../../../machines/signals/coordination/flow-profile.ts';
 import { computeGreenShare } from '../../../machines/signals/coordination/lane-service.ts';
-import { mod } from '../../../protocol/arithmetic.ts';
+import { mod, remainderOf } from '../../../protocol/arithmetic.ts';
+import { memoise } from '../../../protocol/memoise.ts';
 import type { ThroughStop } from './arterials.ts';
 import { isActuated, type Signal } from './network.ts';
 import { assessApproach } from './performance.ts';
-import { computeArrivals, type Discharges, repeatProfile, type Traffic } from './platoons.ts';
+import { computeArrivals, type Discharges, type Traffic } from './platoons.ts';
 
 /** The means of one vehicle, summed over the signals with counts. */
 export interface ThroughTrip {
@@ -62,13 +68,14 @@ export const followThroughTrip = (stops: readonly ThroughStop[], traffic: Traffi
     const { length } = waitsS;
     const arrivals =
       (previous && passage.arrivals && carryPlatoon(previous, lanes, { traffic, length })) ??
-      waitsS.map((_, k) => (passage.arrivals?.[k] ?? 1) / length);
-    const departures = new Float64Array(length);
-    let [delayS, stopped] = [overflow.delayS, overflow.stops];
+      listArrivalShares(passage);
+    const departures = createProfile(length);
+    let delayS = overflow.delayS;
+    let stopped = overflow.stops;
     for (let k = 0; k < length; k += 1) {
       const share = arrivals[k] ?? 0;
       const waitS = waitsS[k] ?? 0;
-      const leaving = (k + Math.round(waitS)) % length;
+      const leaving = remainderOf(k + Math.round(waitS), length);
       departures[leaving] = (departures[leaving] ?? 0) + share;
       delayS += share * waitS;
       stopped += share * (stoppedShares[k] ?? 0);
@@ -81,15 +88,23 @@ export const followThroughTrip = (stops: readonly ThroughStop[], traffic: Traffi
   return trip;
 };
 
+/** Returns the arrivals of a vehicle that comes like any other of its lane group. */
+const listArrivalShares = ({ arrivals, waitsS: { length } }: Passage): Float64Array => {
+  const shares = createProfile(length);
+  for (let k = 0; k < length; k += 1) shares[k] = (arrivals?.[k] ?? 1) / length;
+  return shares;
+};
+
 const isFedBy = ({ approach }: Lanes, source: Lanes): boolean =>
   approach.feeder?.sources.some(({ group }) => group === source.group) ?? false;
 
 /** A controller with several nodes has further stop lines between those of the street. */
-const listStopLines = (stops: readonly ThroughStop[]): Lanes[] =>
+const listStopLines = memoise((stops: readonly ThroughStop[]): readonly Lanes[] =>
   stops.flatMap(({ lanes }, k) => {
     const previous = stops[k - 1]?.lanes;
     return (lanes && previous && traceBack([lanes], previous)) ?? lanes ?? [];
-  });
+  }),
+);
 
 /** Extends `lines` upstream, through the nodes of the two signals, until `start` feeds the first. */
 const traceBack = (lines: readonly [Lanes, ...Lanes[]], start: Lanes): Lanes[] | undefined => {
@@ -120,13 +135,20 @@ const carryPlatoon = (
 /** Returns the cyclic moving average over `byS` seconds to either side. */
 const spread = (profile: Float64Array, byS: number): Float64Array => {
   const { length } = profile;
-  const averages = new Float64Array(length);
-  const at = (k: number) => profile[mod(k, length)] ?? 0;
+  const averages = createProfile(length);
+  const width = 2 * byS + 1;
+  let oldest = mod(-byS, length);
+  let newest = oldest;
   let sum = 0;
-  for (let k = -byS; k <= byS; k += 1) sum += at(k);
+  for (let k = 0; k < width; k += 1) {
+    sum += profile[newest] ?? 0;
+    newest = nextSecond(newest, length);
+  }
   for (let k = 0; k < length; k += 1) {
-    averages[k] = sum / (2 * byS + 1);
-    sum += at(k + byS + 1) - at(k - byS);
+    averages[k] = sum / width;
+    sum += (profile[newest] ?? 0) - (profile[oldest] ?? 0);
+    oldest = nextSecond(oldest, length);
+    newest = nextSecond(newest, length);
   }
   return averages;
 };
@@ -142,7 +164,7 @@ const disperse = (
   const period = Math.max(length, departures.length);
   const leaving = repeatProfile(departures, period);
   const weight = departures.length / period;
-  const arrivals = new Float64Array(length);
+  const arrivals = createProfile(length);
   let flow = 0;
   // The first period only finds the flow with which the second begins.
   for (let k = 0; k < period; k += 1) flow += smoothing * ((leaving[k] ?? 0) - flow);
@@ -150,7 +172,7 @@ const disperse = (
   for (let k = 0; k < period; k += 1) {
     flow += smoothing * ((leaving[k] ?? 0) - flow);
     arrivals[index] = (arrivals[index] ?? 0) + weight * flow;
-    index = index + 1 < length ? index + 1 : 0;
+    index = nextSecond(index, length);
   }
   return arrivals;
 };
@@ -175,7 +197,7 @@ const computePassage = ({ approach, group }: Lanes, traffic: Traffic): Passage |
     arrivals,
   );
   const green = repeatProfile(service.green, length);
-  const stoppedShares = new Float64Array(length);
+  const stoppedShares = createProfile(length);
   for (let k = 0; k < length; k += 1) {
     const fullS = (green[k] ?? 0) > 0 ? FULL_STOP_WAIT_S.green : FULL_STOP_WAIT_S.red;
     stoppedShares[k] = Math.min(1, (waitsS[k] ?? 0) / fullS);
@@ -197,23 +219,26 @@ const computeWaitsS = (
 ): Float64Array => {
   const { length } = capacity;
   const rate = 1 / Math.min(ratio, computeGreenShare(capacity));
-  const serve = (k: number) => rate * (capacity[k % length] ?? 0);
-  const grow = (queue: number, k: number) => Math.max(0, queue + (arrivals?.[k] ?? 1) - serve(k));
+  const serve = (k: number) => rate * (capacity[k] ?? 0);
+  const grow = (queue: number, k: number) =>
+    Math.max(0, queue + (arrivals ? (arrivals[k] ?? 1) : 1) - serve(k));
   let queue = 0;
   for (let k = 0; k < length; k += 1) queue = grow(queue, k);
-  const waitsS = new Float64Array(length);
+  const waitsS = createProfile(length);
   // The capacity from the start of the cycle to the seconds of the arrival and of the departure.
   let untilArrival = 0;
   let untilDeparture = 0;
   let second = 0;
+  let secondInCycle = 0;
   for (let k = 0; k < length; k += 1) {
     const next = grow(queue, k);
     const needed = untilArrival + (serve(k) + queue + next) / 2 + OWN_PLACE;
-    while (untilDeparture + serve(second) < needed && second < k + 2 * length) {
-      untilDeparture += serve(second);
+    while (untilDeparture + serve(secondInCycle) < needed && second < k + 2 * length) {
+      untilDeparture += serve(secondInCycle);
       second += 1;
+      secondInCycle = nextSecond(secondInCycle, length);
     }
-    const part = Math.min(1, Math.max(0, (needed - untilDeparture) / (serve(second) || 1)));
+    const part = Math.min(1, Math.max(0, (needed - untilDeparture) / (serve(secondInCycle) || 1)));
     waitsS[k] = Math.max(0, second + part - k - 0.5);
     untilArrival += serve(k);
     queue = next;

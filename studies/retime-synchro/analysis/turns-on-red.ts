@@ -8,6 +8,7 @@
  * approximation (Wang, Tipper and Banerjee, INFOCOM 1996): while its mean length is q, the stop line
  * is occupied for the share q / (1 + q) of the time. Under a constant capacity, this converges to the manual's formula.
  */
+import { createProfile } from '../../../machines/signals/coordination/flow-profile.ts';
 import type { LaneGroup } from './lane-groups.ts';
 
 /** The time that a vehicle loses by stopping, looking for a gap and accelerating. */
@@ -29,7 +30,7 @@ export const computeFlowOnRed = ({ group, rightVph, green, gapsVph }: RightTurn)
   const onGreenVph = (saturationVph * rightVph) / flowVph;
   // In a shared lane, turns on red end when the first other vehicle reaches the stop line.
   const staysOpen = Math.exp(-(flowVph - rightVph) / column.lanes / 3600);
-  const flowsVph = new Float64Array(green.length);
+  const flowsVph = createProfile(green.length);
   let queue = 0;
   let openShare = 1;
   // The first round only finds the queue with which the cycle begins.

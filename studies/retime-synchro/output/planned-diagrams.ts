@@ -3,6 +3,7 @@
 import { buildCycleGreens } from '../../../formats/synchro/import/cycle-greens.ts';
 import { buildTimeline } from '../../../formats/synchro/import/timeline.ts';
 import { readUnits } from '../../../formats/synchro/utdf/streets.ts';
+import { repeatProfile } from '../../../machines/signals/coordination/flow-profile.ts';
 import { mod } from '../../../protocol/arithmetic.ts';
 import { assert } from '../../../protocol/assert.ts';
 import { computeBands } from '../../../simulation/time-space/green-band.ts';
@@ -11,7 +12,7 @@ import type { DirectionData, TimeSpaceDiagram } from '../../diagrams/time-space-
 import { listLampChanges } from '../../retime-sumo/timing-check.ts';
 import type { Route, ThroughStop } from '../analysis/arterials.ts';
 import { runsFree } from '../analysis/network.ts';
-import { computeArrivals, repeatProfile, type Traffic } from '../analysis/platoons.ts';
+import { computeArrivals, type Traffic } from '../analysis/platoons.ts';
 import { assessThroughTraffic } from '../analysis/through-traffic.ts';
 import type { BeforeAndAfter, UtdfRetiming } from '../retime-utdf.ts';
 

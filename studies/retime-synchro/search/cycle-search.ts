@@ -4,7 +4,9 @@
  * result so far, are then refined with platoons. Nothing is random, so the same input gives the same
  * result.
  */
+
 import { sumOf } from '../../../protocol/arithmetic.ts';
+import { pluralise } from '../../../runtime/pluralise.ts';
 import { DEFAULT_CYCLES } from '../../retime-sumo/retime.ts';
 import type { CycleRange } from '../../retime-sumo/timing.ts';
 import { hasCloseNeighbour } from '../analysis/link-storage.ts';
@@ -80,6 +82,13 @@ export const searchSystem = (
   return chooseResult(system, results)?.timings ?? system.existing;
 };
 
+const reportStep = ({ tree, onProgress }: SignalSystem, step: string): void => {
+  const [root] = tree.keys();
+  onProgress?.(
+    `searching ${pluralise(tree.size, 'signal')} around signal ${root?.controller.id}: ${step}`,
+  );
+};
+
 const keepFewest = <T>(all: readonly T[], count: (one: T) => Violations): T[] => {
   const counts = all.map(count);
   const [fewest = []] = counts.toSorted(compareViolations);
@@ -144,6 +153,7 @@ const refine = (
   climb.improveBands();
   climb.improveOffsets(COARSE_SHIFTS_S);
   for (const { stepS, shiftsS } of REFINEMENTS) {
+    reportStep(system, `adjusting splits and offsets in steps of ${stepS} s`);
     climb.improveOrders();
     climb.improveSplits(stepS);
     climb.improveOffsets(shiftsS);
@@ -214,6 +224,7 @@ const screenCycles = (system: SignalSystem, cycles: CycleRange, startsMax: numbe
   let fewest: Violations | undefined;
   const weigh = (one: Settled) => weighCost(one, STRICTNESS.lenient);
   for (const cycleS of listCycles(system, cycles)) {
+    reportStep(system, `trying a cycle of ${cycleS} s`);
     const starts = listStarts(system, cycleS, cycles);
     const leftOut = [...system.searches.keys()].filter(
       (signal) => starts[0]?.get(signal)?.cycleS !== cycleS,

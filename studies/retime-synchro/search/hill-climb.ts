@@ -2,6 +2,7 @@
  * Improves the offsets and splits of a system step by step, as TRANSYT does. A step is judged on the
  * approaches near it, so the work grows only in proportion to the number of signals.
  */
+import type { ReportActivity } from '../../../protocol/activity.ts';
 import { sumOf } from '../../../protocol/arithmetic.ts';
 import { assert } from '../../../protocol/assert.ts';
 import type { Arterial } from '../analysis/arterials.ts';
@@ -38,6 +39,7 @@ export interface SignalSystem {
   readonly guarded?: GuardedGroups;
   /** The traffic of the whole study, because a street may lead out of the system. */
   readonly surroundings?: Traffic;
+  readonly onProgress?: ReportActivity | undefined;
 }
 
 export interface Settled {
@@ -276,9 +278,7 @@ export class HillClimb {
       isAllowed = () => true,
     ): boolean => {
       const oldTimings = changes.map(([signal]) => [signal, this.#timingOf(signal)] as const);
-      const oldDischarges = affected.map(
-        (approach) => [approach, discharges.get(approach)] as const,
-      );
+      const oldDischarges = affected.map((approach) => discharges.get(approach));
       for (const [signal, timing] of changes) timings.set(signal, timing);
       const cost = update(lowest - savingMin);
       if (cost < lowest - savingMin && isAllowed()) {
@@ -286,7 +286,10 @@ export class HillClimb {
         return true;
       }
       for (const [signal, timing] of oldTimings) timings.set(signal, timing);
-      for (const [approach, old] of oldDischarges) if (old) discharges.set(approach, old);
+      affected.forEach((approach, k) => {
+        const old = oldDischarges[k];
+        if (old) discharges.set(approach, old);
+      });
       return false;
     };
   }
@@ -320,12 +323,12 @@ export class HillClimb {
   }
 
   #computeDelay(approaches: readonly Approach[]): number {
-    return sumOf(
-      approaches
-        .filter(({ signal }) => !signal.missingCounts)
-        .flatMap((approach) => assessApproach(approach, this.#traffic))
-        .map(({ flowVph, delayS }) => flowVph * delayS),
-    );
+    let delay = 0;
+    for (const approach of approaches.filter(({ signal }) => !signal.missingCounts)) {
+      for (const { flowVph, delayS } of assessApproach(approach, this.#traffic))
+        delay += flowVph * delayS;
+    }
+    return delay;
   }
 }
 
@@ -333,10 +336,10 @@ export class HillClimb {
 const listPlacements = (timing: ServedTiming, stepS: number): ServedTiming[] =>
   [0, stepS, -stepS].map((byS) => shiftTiming(timing, byS));
 
-export const shiftTiming = (timing: ServedTiming, byS: number): ServedTiming => ({
-  ...timing,
-  offsetS: timing.offsetS + byS,
-});
+export const shiftTiming = (
+  { cycleS, offsetS, phases, running, services }: ServedTiming,
+  byS: number,
+): ServedTiming => ({ cycleS, offsetS: offsetS + byS, phases, running, services });
 
 const repeat = (step: () => boolean): void => {
   for (let count = 0; count < REPEATS_MAX; count += 1) if (!step()) return;

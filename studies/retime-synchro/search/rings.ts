@@ -59,9 +59,9 @@ export const swapPhases = (structure: Rings, [a, b]: PhasePair): Rings => {
 };
 
 const measureRingS = (ring: readonly number[], splitsS: Splits) =>
-  sumOf(ring.map((k) => splitsS[k] ?? 0));
+  ring.reduce((sum, k) => sum + (splitsS[k] ?? 0), 0);
 const measureBarrierS = (rings: Rings['barriers'][number], splitsS: Splits) =>
-  Math.max(...rings.map((ring) => measureRingS(ring, splitsS)));
+  rings.reduce((longestS, ring) => Math.max(longestS, measureRingS(ring, splitsS)), 0);
 
 /** Returns the shortest cycle that holds the splits. */
 export const measureCycleS = ({ barriers }: Rings, splitsS: Splits): number =>
@@ -75,8 +75,11 @@ export const layOutSplits = (structure: Rings, splitsS: Splits, offsetS: number)
   let barrierS = phases[barriers[0]?.[0]?.[0] ?? 0]?.startS ?? 0;
   for (const rings of barriers) {
     for (const ring of rings) {
-      for (const [position, k] of ring.entries())
-        startsS[k] = wrapToCycle(barrierS + measureRingS(ring.slice(0, position), splitsS), cycleS);
+      let elapsedS = 0;
+      for (const k of ring) {
+        startsS[k] = wrapToCycle(barrierS + elapsedS, cycleS);
+        elapsedS += splitsS[k] ?? 0;
+      }
     }
     barrierS += measureBarrierS(rings, splitsS);
   }

@@ -148,6 +148,7 @@ export class SplitSearch {
   /** Returns the rings in the order that a timing has. */
   #ringsOf({ phases }: Timing): Rings {
     const { rings, swappable } = this.#adjustable;
+    if (swappable.length === 0) return rings;
     return swappable
       .flat()
       .filter(([k]) => phases[k]?.position !== rings.phases[k]?.position)

@@ -10,6 +10,7 @@ import { buildTimeline, findTimelineProblem } from '../../../formats/synchro/imp
 import type { Controller, Timing } from '../../../formats/synchro/utdf/controller.ts';
 import { checkCycleGreens } from '../../../protocol/district/cycle-greens.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import { memoise } from '../../../protocol/memoise.ts';
 import { findBrokenRule } from '../../retime-sumo/timing-check.ts';
 
 /** Both methods return the first violation, if there is one. */
@@ -20,7 +21,13 @@ export interface TimingRules {
   checkLamps(timing: Timing): string | undefined;
 }
 
-export const deriveTimingRules = (existing: Controller): TimingRules => {
+/** The rules are built at the first check, because an analysis without a search needs none. */
+export const deriveTimingRules = (existing: Controller): TimingRules => ({
+  check: (timing) => buildRules(existing).check(timing),
+  checkLamps: (timing) => buildRules(existing).checkLamps(timing),
+});
+
+const buildRules = memoise((existing: Controller): TimingRules => {
   const lamps = buildSignalGroups(existing);
   const rules: Intersection = {
     ...convertController([existing], lamps).description,
@@ -44,4 +51,4 @@ export const deriveTimingRules = (existing: Controller): TimingRules => {
     check(timing) ??
     findBrokenRule(rules, toCycleGreens(timing));
   return { check, checkLamps };
-};
+});
