@@ -12,6 +12,7 @@ import { nodeMachines } from '../machines/node.ts';
 import { otherMachines } from '../machines/other-machines.ts';
 import { facts } from '../protocol/cluster/local-events.ts';
 import { messages } from '../protocol/cluster/messages.ts';
+import { appendTo } from '../protocol/collections.ts';
 import { findMachineFile } from '../xstate-tools/test-generator/command/machine-file.ts';
 import {
   CLUSTER_IMPORTS,
@@ -54,6 +55,15 @@ const portableTools = sources.filter(({ path }) => PORTABLE_XSTATE_TOOLS.test(pa
 const imports = sources.flatMap((source) =>
   importsOf(source).map((one) => ({ ...one, folder: source.folder })),
 );
+
+/** Returns the files and packages that `entry` reaches through `loads`. */
+const findLoaded = (entry: string, loads: typeof imports): Set<string> => {
+  const targets = new Map<string, string[]>();
+  for (const { from, to } of loads) appendTo(targets, from, to);
+  const loaded = new Set([entry]);
+  for (const file of loaded) for (const to of targets.get(file) ?? []) loaded.add(to);
+  return loaded;
+};
 
 describe('the layers', () => {
   test('are found by the source scan, with their imports', () => {
@@ -100,11 +110,21 @@ describe('the layers', () => {
   });
 
   test('load nothing of `machines/signals/` with `greenwave/cluster`', () => {
-    const loads = imports.filter(({ isType, isDynamic }) => !isType && !isDynamic);
-    const loaded = new Set(['library/cluster.ts']);
-    for (const file of loaded) for (const { from, to } of loads) if (from === file) loaded.add(to);
+    const loaded = findLoaded(
+      'library/cluster.ts',
+      imports.filter(({ isType, isDynamic }) => !isType && !isDynamic),
+    );
     expect(loaded).toContain('machines/cluster/consensus/election.ts');
     expect([...loaded].filter((file) => file.startsWith('machines/signals/'))).toEqual([]);
+  });
+
+  test("load nothing of the replicated actor with a district's node", () => {
+    const loaded = findLoaded(
+      'cli/commands/node.ts',
+      imports.filter(({ isType }) => !isType),
+    );
+    expect(loaded).toContain('machines/cluster/consensus/election.ts');
+    expect([...loaded].filter((file) => file.includes('/replicated-actor/'))).toEqual([]);
   });
 
   test('keep simulations, studies and gateways out of `greenwave/cluster`', () => {

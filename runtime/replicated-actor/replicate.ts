@@ -12,11 +12,10 @@ import type {
   InputFrom,
   SnapshotFrom,
 } from 'xstate';
-import { realClock } from '../../actors/bus/clock.ts';
+import { type Clock, realClock } from '../../actors/bus/clock.ts';
 import { placeMember } from '../../actors/node/member-host.ts';
 import { COMMIT_TIMEOUT_MS } from '../../actors/requests/command-submitter.ts';
 import { ConfigError, type Problem } from '../../protocol/assert.ts';
-import type { HostSystem } from '../host/node-host.ts';
 import { MachineSteps } from './machine-steps.ts';
 import type { MemberOptions } from './member-connection.ts';
 import { CommitError, describeRequest } from './outbox.ts';
@@ -72,7 +71,7 @@ type Persisted = BaseSnapshot<unknown> & { readonly input?: Input | undefined };
 interface Instance {
   readonly input: Input;
   readonly replication: Replication;
-  readonly clock: NonNullable<HostSystem['clock']>;
+  readonly clock: Clock;
   /** The changes that the actor's next event `replication.updated` and `replication.failed` bring. */
   update?: Update;
   failure?: { readonly error: unknown };
@@ -105,17 +104,29 @@ const toSnapshot = (
   return { ...snapshot, children: {}, replication };
 };
 
-/** Like `replicate`, on a host that a simulation may provide. */
-export const createReplicatedLogic = <Machine extends AnyStateMachine>(
+/**
+ * Returns actor logic that runs a machine on the leader of a cluster, and replicates its state to all
+ * members. Each actor of this logic is one member. It accepts the machine's events, and its snapshot
+ * is the last committed one. If the member cannot continue, the actor ends with an error.
+ *
+ * @param machine A machine whose context and events are JSON. It need not be deterministic.
+ * @param options How to migrate a state that another version of the machine has stored.
+ * @example
+ * ```ts
+ * const input = { cluster: 'counter', id, data: `data/${id}`, expect: 3 };
+ * const counter = createActor(replicate(counterMachine), { input }).start();
+ * counter.subscribe(({ context }) => console.log(context.count));
+ * await commit(counter, { type: 'increment' });
+ * ```
+ */
+export const replicate = <Machine extends AnyStateMachine>(
   machine: Machine,
-  { migrate }: ReplicateOptions,
-  defaults: HostSystem,
+  { migrate }: ReplicateOptions = {},
 ): ReplicatedLogic<Machine> => {
   const initialise = (scope: AnyActorScope, input: Input | undefined): Snapshot => {
     assertOptions(input);
     const { self } = scope;
-    const { options: member, host } = placeMember(self, input);
-    const system = { ...defaults, ...host };
+    const { options: member, host: system } = placeMember(self, input);
     const { clock = realClock, wall = Date.now } = system;
     const steps = new MachineSteps(machine, scope, wall);
     const { snapshot } = steps.start(input.input).state;
@@ -183,26 +194,6 @@ export const createReplicatedLogic = <Machine extends AnyStateMachine>(
   // The snapshots and events are those of `machine`, whose types the code above does not need.
   return logic as AnyActorLogic;
 };
-
-/**
- * Returns actor logic that runs a machine on the leader of a cluster, and replicates its state to all
- * members. Each actor of this logic is one member. It accepts the machine's events, and its snapshot
- * is the last committed one. If the member cannot continue, the actor ends with an error.
- *
- * @param machine A machine whose context and events are JSON. It need not be deterministic.
- * @param options How to migrate a state that another version of the machine has stored.
- * @example
- * ```ts
- * const input = { cluster: 'counter', id, data: `data/${id}`, expect: 3 };
- * const counter = createActor(replicate(counterMachine), { input }).start();
- * counter.subscribe(({ context }) => console.log(context.count));
- * await commit(counter, { type: 'increment' });
- * ```
- */
-export const replicate = <Machine extends AnyStateMachine>(
-  machine: Machine,
-  options: ReplicateOptions = {},
-): ReplicatedLogic<Machine> => createReplicatedLogic(machine, options, {});
 
 const request = <Result>(
   actor: ReplicatedRef<Result, never>,

@@ -43,7 +43,7 @@ export interface ActorSnapshot {
   readonly status: ActorStatus;
   /** The state value. Only a machine has one. */
   readonly value?: unknown;
-  /** The context, input, output and error as JSON, as far as the snapshot has them. */
+  /** The snapshot's `DATA_FIELDS`, such as its context, as JSON, as far as it has them. */
   readonly data: Readonly<Record<string, string>>;
 }
 

@@ -21,7 +21,7 @@ export const FORMAT_VERSION = '0.7.2';
 /** The event of a snapshot that replaces messages which were dropped. */
 export const SKIPPED_EVENT = 'inspector.skipped';
 const EVENT_TYPE_CHARS_MAX = 500;
-export const DATA_FIELDS = ['context', 'input', 'output', 'error'] as const;
+export const DATA_FIELDS = ['context', 'input', 'output', 'error', 'replication'] as const;
 
 export type Message =
   | {
@@ -59,7 +59,12 @@ export const convertEvent = (event: AnyEventObject): object => ({
 });
 
 export const convertSnapshot = (
-  snapshot: Snapshot<unknown> & { value?: unknown; context?: unknown; input?: unknown },
+  snapshot: Snapshot<unknown> & {
+    value?: unknown;
+    context?: unknown;
+    input?: unknown;
+    replication?: unknown;
+  },
   { isMachine }: { readonly isMachine: boolean },
 ): object => {
   const present = DATA_FIELDS.filter((field) => snapshot[field] !== undefined);

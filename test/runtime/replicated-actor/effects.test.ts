@@ -1,4 +1,4 @@
-/** When the effects, the invoked actors and the timers of a replicated machine run, and on which member. */
+/** When and where the effects, invoked actors and timers of a replicated machine run. */
 import { describe, expect, test } from 'vitest';
 import {
   type AnyStateMachine,

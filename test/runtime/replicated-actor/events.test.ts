@@ -180,7 +180,7 @@ describe('an event', () => {
 test('a parent invokes the actor, exchanges events with it, and can be persisted', async () => {
   const echo = createMachine({ on: { ping: { actions: sendParent({ type: 'pong' }) } } });
   const cluster = Object.assign(new SimulatedReplicas(echo), { expect: 1 });
-  const { logic, input } = cluster.prepare('a');
+  const { logic, input, clock } = cluster.prepare('a');
   const parent = setup({ actors: { logic } }).createMachine({
     invoke: { id: 'echo', src: 'logic', input },
     initial: 'waiting',
@@ -188,7 +188,7 @@ test('a parent invokes the actor, exchanges events with it, and can be persisted
     states: { waiting: { on: { pong: 'answered' } }, answered: {} },
   });
   const snapshot = createActor(parent).getPersistedSnapshot();
-  const actor = createActor(parent, { snapshot }).start();
+  const actor = createActor(parent, { snapshot, clock }).start();
   actor.send({ type: 'ask' });
   expect(await cluster.run(10_000, () => actor.getSnapshot().matches('answered'))).toBe(true);
 });

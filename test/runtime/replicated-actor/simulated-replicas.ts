@@ -1,29 +1,25 @@
-/** Runs the members of a replicated actor in virtual time, on a simulated disk and network. */
+/**
+ * Runs the members of a replicated actor in virtual time. Unlike `simulateCluster`, it lets a test
+ * reach their disks and nodes, replace their machine, and see them fail.
+ */
 import { Actor, type AnyActorRef, type AnyStateMachine } from 'xstate';
-import { createMember } from '../../../actors/node/member.ts';
+import type { HostingClock } from '../../../actors/node/member-host.ts';
 import type { GreenwaveNode } from '../../../actors/node/node.ts';
-import type { HostSystem } from '../../../runtime/host/node-host.ts';
 import {
-  createReplicatedLogic,
   type ReplicatedInput,
   type ReplicatedLogic,
   type ReplicateOptions,
+  replicate,
 } from '../../../runtime/replicated-actor/replicate.ts';
 import type { ReplicationStatus } from '../../../runtime/replicated-actor/replication.ts';
+import { createMemberHost, runMembers } from '../../../simulation/application/simulated-member.ts';
 import { createRandom } from '../../../simulation/district/random.ts';
 import { Disk } from '../../../simulation/district/simulated-disk.ts';
 import { EventLoop, HostClock } from '../../../simulation/district/simulated-host.ts';
 import { VirtualClock } from '../../../simulation/district/virtual-clock.ts';
-import { withoutEchoes } from '../../../transport/echo-filter.ts';
-import { type Faults, MemoryNetwork } from '../../../transport/simulated/memory.ts';
-import type { Transport } from '../../../transport/transport.ts';
-import { compiledNodeMachines } from '../../../xstate-tools/compiler/compiled-copies.ts';
+import { MemoryNetwork } from '../../../transport/simulated/memory.ts';
 
-/** More than the longest chain of promises in a start, a commit or a stop. */
-const PROMISE_TURNS = 16;
-const START_WALL_MS = 1_000_000_000_000;
-/** A process waits for the departure of its last member of the same name, and crashed ones never leave. */
-let processCount = 0;
+const SEED = 1;
 
 export interface Replica<Machine extends AnyStateMachine> {
   readonly id: string;
@@ -43,15 +39,12 @@ export class SimulatedReplicas<Machine extends AnyStateMachine> {
   machine: Machine;
   options: ReplicateOptions = {};
   expect = 3;
-  readonly #seed: number;
-  readonly #cluster = `c${String(++processCount).padStart(6, '0')}`;
   #startCount = 0;
 
-  constructor(machine: Machine, seed = 1, faults: Partial<Faults> = {}) {
+  constructor(machine: Machine) {
     this.machine = machine;
-    this.#seed = seed;
-    const random = createRandom(seed, 'network').next;
-    this.network = new MemoryNetwork({ random, later: this.clock.setTimeout, faults });
+    const random = createRandom(SEED, 'network').next;
+    this.network = new MemoryNetwork({ random, later: this.clock.setTimeout });
   }
 
   get all(): Replica<Machine>[] {
@@ -61,40 +54,41 @@ export class SimulatedReplicas<Machine extends AnyStateMachine> {
   /** Returns what a parent needs to invoke a member on a new host. */
   prepare(id: string) {
     const host = `${id}/${++this.#startCount}`;
-    const random = createRandom(this.#seed, host);
+    const random = createRandom(SEED, host);
     const disk = this.disks.get(id) ?? new Disk({ clock: this.clock, random });
     this.disks.set(id, disk);
     disk.settle({});
     const loop = new EventLoop(new HostClock(this.clock, { offsetMs: random.below(1e6) }));
-    const wall = () => START_WALL_MS + this.clock.now();
-    const transport = withoutEchoes(this.#connect(host, loop));
-    const system: HostSystem = {
-      clock: loop,
-      wall,
-      openStore: async (previous) =>
-        disk.open(loop.enqueue, () => {}, { wallMs: wall(), known: previous?.supersededBy }),
-      createNode: ({ suspension: _, ...given }) => {
-        const node = createMember({ ...given, transport, wall }, compiledNodeMachines());
-        this.nodes.set(id, node);
-        return node;
-      },
+    const transport = this.network.transport(host);
+    const system = createMemberHost({ clock: this.clock, loop, disk, transport, hasData: true });
+    const createNode: typeof system.createNode = (options) => {
+      const node = system.createNode(options);
+      this.nodes.set(id, node);
+      return node;
+    };
+    const { now, setTimeout, clearTimeout } = loop;
+    const clock: HostingClock = {
+      now,
+      setTimeout,
+      clearTimeout,
+      placeMember: (options) => ({ options, host: { ...system, createNode } }),
     };
     const warnings: string[] = [];
     const onError = (message: string) => warnings.push(message);
     const options: object = {
-      cluster: this.#cluster,
+      cluster: 'jobs',
       id,
       data: host,
       expect: this.expect,
       onError,
     };
-    const logic = createReplicatedLogic(this.machine, this.options, system);
-    return { host, loop, warnings, logic, input: options as ReplicatedInput<Machine> };
+    const logic = replicate(this.machine, this.options);
+    return { host, loop, clock, warnings, logic, input: options as ReplicatedInput<Machine> };
   }
 
   start(id: string): Replica<Machine> {
-    const { logic, input, ...parts } = this.prepare(id);
-    const actor = new Actor(logic, { input, clock: parts.loop });
+    const { logic, input, clock, ...parts } = this.prepare(id);
+    const actor = new Actor(logic, { input, clock });
     const replica = { id, actor, ...parts, errors: [] as unknown[] };
     actor.subscribe({ error: (error) => replica.errors.push(error) });
     this.running.set(id, replica);
@@ -116,13 +110,8 @@ export class SimulatedReplicas<Machine extends AnyStateMachine> {
   }
 
   /** Advances time by `ms`, or until the condition holds. Returns whether it does. */
-  async run(ms: number, until = () => false): Promise<boolean> {
-    const endMs = this.clock.now() + ms;
-    do {
-      for (let turn = 0; turn < PROMISE_TURNS; turn += 1) await undefined;
-      if (until()) return true;
-    } while (this.clock.step(endMs));
-    return false;
+  run(ms: number, until = () => false): Promise<boolean> {
+    return runMembers(this.clock, ms, until);
   }
 
   /** Advances time until a promise settles. */
@@ -150,17 +139,6 @@ export class SimulatedReplicas<Machine extends AnyStateMachine> {
     const [follower = leader, other = leader] = members.filter((one) => one !== leader);
     if (!leader || !follower || !other) throw new Error('no leader within 60 s');
     return { leader, follower, other };
-  }
-
-  #connect(host: string, loop: EventLoop): Transport {
-    return {
-      open: (handlers) =>
-        this.network.transport(host).open({
-          heard: (bytes, origin) => loop.enqueue(() => handlers.heard(bytes, origin)),
-          lost: (to, why) => loop.enqueue(() => handlers.lost(to, why)),
-          troubled: (message) => loop.enqueue(() => handlers.troubled(message)),
-        }),
-    };
   }
 }
 

@@ -10,7 +10,13 @@ import { checkChartSize, findChart, nameActor } from './actor-chart.ts';
 import { isIgnored, labelStatus } from './actor-text.ts';
 import { ActiveTransitions, TakenTransitions } from './transition-lists.tsx';
 
-const DATA_HEADINGS = { error: 'Error', output: 'Output', context: 'Context', input: 'Input' };
+const DATA_HEADINGS = {
+  error: 'Error',
+  output: 'Output',
+  replication: 'Replication',
+  context: 'Context',
+  input: 'Input',
+};
 
 interface Props {
   readonly actor: Actor;
