@@ -55,16 +55,33 @@ const formatValue = (value: unknown, indent: string, usedColumns: number): strin
 /** Formats a value on a single line. Stops early once an array or object exceeds `width`. */
 const formatInline = (value: unknown, width: number): string => {
   if (value === null || typeof value !== 'object') return JSON.stringify(value);
-  const isList = Array.isArray(value);
-  let text = isList ? '[' : '{ ';
+  return Array.isArray(value) ? formatInlineList(value, width) : formatInlineObject(value, width);
+};
+
+const formatInlineList = (list: readonly unknown[], width: number): string => {
+  let text = '[';
   let separator = '';
-  for (const [key, item] of isList ? value.entries() : definedEntries(value)) {
+  for (const item of list) {
     if (text.length >= width) return text;
-    text += `${separator}${isList ? '' : `${JSON.stringify(key)}: `}`;
+    text += separator;
     text += formatInline(item, width - text.length);
     separator = ', ';
   }
-  if (isList) return `${text}]`;
+  return `${text}]`;
+};
+
+/** Looks up each value, because most objects are cut off after a few of their entries. */
+const formatInlineObject = (object: object, width: number): string => {
+  let text = '{ ';
+  let separator = '';
+  for (const key of Object.keys(object)) {
+    const item: unknown = Reflect.get(object, key);
+    if (item === undefined) continue;
+    if (text.length >= width) return text;
+    text += `${separator}${JSON.stringify(key)}: `;
+    text += formatInline(item, width - text.length);
+    separator = ', ';
+  }
   return separator === '' ? '{}' : `${text} }`;
 };
 
