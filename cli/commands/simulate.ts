@@ -206,7 +206,11 @@ const runOne = async (seed: number, options: SimulateArguments): Promise<boolean
     ...toSimulateOptions(seed, options),
     ...(options.json && { journal: createJsonPrinter() }),
     progress: (nowMs, untilMs) =>
-      report(() => `seed ${seed}: ${formatTimeSpan(nowMs)} of ${formatTimeSpan(untilMs)}`),
+      report(() =>
+        nowMs < untilMs
+          ? `seed ${seed}: ${formatTimeSpan(nowMs)} of ${formatTimeSpan(untilMs)}`
+          : `seed ${seed}: checking that the nodes converge`,
+      ),
   });
   const total = sumOutcomes([outcome], performance.now() - startedMs);
   createPrinter()(options.json ? JSON.stringify({ ...total, seed }) : formatRunTotals(total));

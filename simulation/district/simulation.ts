@@ -115,6 +115,7 @@ const START_JITTER_MS = 300;
 const WATCHDOG_MS = 100;
 /** Maximum number of microtasks to wait for a node's transport to open. */
 const PROMISE_TURNS = 12;
+const EVENTS_PER_PROGRESS = 256;
 
 /**
  * Creates a deterministic simulation of a district. The simulation runs in virtual time and does
@@ -253,11 +254,13 @@ export class Simulation {
    * Advances virtual time. Stops early at the first invariant violation; see `violations`.
    *
    * @param untilMs The absolute virtual time to advance to, not a duration; see {@link runFor}.
+   * @param onProgress Called after every few hundred timers.
    */
-  async run(untilMs: number): Promise<void> {
+  async run(untilMs: number, onProgress?: () => void): Promise<void> {
     await this.#awaitPromises();
     while (this.violations.length === 0 && this.#clock.step(untilMs)) {
       this.counts.events += 1;
+      if (this.counts.events % EVENTS_PER_PROGRESS === 0) onProgress?.();
       if (this.#isOpening) await this.#awaitPromises();
     }
     const [violation] = this.violations;

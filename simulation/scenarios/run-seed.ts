@@ -174,12 +174,13 @@ export const simulate = async (options: SimulateOptions): Promise<Outcome> => {
     if (level !== 'none') misadjustClocks(simulation, CLOCK_FAULT_INTERVAL_MS);
   }
   injectFaults(simulation, faults);
+  const report = () => progress?.(Math.min(simulation.now(), durationMs), durationMs);
   for (let nextMs = 0; nextMs < durationMs && simulation.violations.length === 0; ) {
     nextMs = Math.min(durationMs, nextMs + PROGRESS_INTERVAL_MS);
-    await simulation.run(nextMs);
-    progress?.(nextMs, durationMs);
+    await simulation.run(nextMs, report);
+    report();
   }
-  const settledMs = await awaitConvergence(simulation);
+  const settledMs = await awaitConvergence(simulation, report);
   return summariseRun(simulation, { options, faults: faults.length, settledMs });
 };
 
@@ -201,7 +202,10 @@ const createRunDistrict = (options: SimulateOptions): District => {
  * Ends all faults and runs until the convergence deadline. Returns the time to convergence, or null
  * if the simulation did not converge.
  */
-const awaitConvergence = async (simulation: Simulation): Promise<number | null> => {
+const awaitConvergence = async (
+  simulation: Simulation,
+  onProgress?: () => void,
+): Promise<number | null> => {
   if (simulation.violations.length > 0) return null;
   simulation.heal();
   for (const id of simulation.ids) simulation.restart(id);
@@ -209,7 +213,7 @@ const awaitConvergence = async (simulation: Simulation): Promise<number | null> 
   let settledMs: number | null = null;
   let problem: string | undefined = 'convergence was never checked';
   while (simulation.now() - healedMs < CONVERGENCE_MS_MAX && simulation.violations.length === 0) {
-    await simulation.run(simulation.now() + CONVERGENCE_CHECK_INTERVAL_MS);
+    await simulation.run(simulation.now() + CONVERGENCE_CHECK_INTERVAL_MS, onProgress);
     problem = findConvergenceProblem(simulation, since);
     // The cluster counts as converged only if it stays converged until the deadline.
     if (problem !== undefined) settledMs = null;

@@ -59,6 +59,7 @@ export interface SimulateOptions {
   readonly journal?: (line: JournalLine) => void;
   /**
    * Called periodically with the current virtual time and the time at which fault injection ends.
+   * The two are equal while the nodes converge afterwards.
    */
   readonly progress?: (nowMs: number, untilMs: number) => void;
 }
