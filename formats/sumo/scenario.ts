@@ -5,6 +5,7 @@
 
 import { existsSync } from 'node:fs';
 import { JSON_BYTES_MAX } from '../../protocol/district/file-limits.ts';
+import { TextFileError } from '../../runtime/files/text-stream.ts';
 import { FLEET_MARKERS, Fleet } from './fleet.ts';
 import { isEnabled, optionOf, readSumoConfig, type SumoConfig } from './io/config.ts';
 import { DEVICE_MARKERS, isDeviceParameter } from './io/device-parameters.ts';
@@ -305,7 +306,11 @@ const withFileContext = async <T>(file: string, read: () => Promise<T>): Promise
   try {
     return await read();
   } catch (error) {
-    if (error instanceof SumoError || error instanceof NetworkError) {
+    if (
+      error instanceof SumoError ||
+      error instanceof NetworkError ||
+      error instanceof TextFileError
+    ) {
       throw new SumoError(`${file}: ${error.message}`);
     }
     if ((error as NodeJS.ErrnoException).code === undefined) throw error;

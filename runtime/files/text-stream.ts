@@ -65,6 +65,27 @@ export async function* streamBytes(file: string): AsyncGenerator<Uint8Array> {
   }
 }
 
+/** Real files expand up to about 30 times, and repeated bytes a thousand times. */
+export const EXPANSION_MAX = 250;
+/** Up to this size, a file may expand without limit. */
+export const FREE_EXPANSION_BYTES = 8 * 1024 ** 2;
+
+/** Refuses a small file that would otherwise take minutes to reach the length limit. */
+async function* unzip(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  const unzipper = createUnzip();
+  let length = 0;
+  // The callback can ignore errors, because they are also thrown when the output is read.
+  for await (const bytes of pipeline(chunks, unzipper, () => {})) {
+    length += bytes.length;
+    if (length > Math.max(FREE_EXPANSION_BYTES, EXPANSION_MAX * unzipper.bytesWritten)) {
+      throw new TextFileError(
+        `the file expands to more than ${EXPANSION_MAX} times its size; if it is the right file, decompress it first`,
+      );
+    }
+    yield bytes;
+  }
+}
+
 async function* decompress(chunks: AsyncIterator<Uint8Array>): AsyncGenerator<Uint8Array> {
   const { value: head, done } = await chunks.next();
   if (done) return;
@@ -72,8 +93,6 @@ async function* decompress(chunks: AsyncIterator<Uint8Array>): AsyncGenerator<Ui
     yield head;
     yield* { [Symbol.asyncIterator]: () => chunks };
   };
-  // The `pipeline` callback can ignore errors, because they are also thrown when the output stream
-  // is read.
-  if (detectCompression(head)) yield* pipeline(allChunks, createUnzip(), () => {});
+  if (detectCompression(head)) yield* unzip(allChunks());
   else yield* allChunks();
 }

@@ -27,6 +27,7 @@ import {
   MEGABYTE,
   SMALL_FILE_BYTES_MAX,
 } from '../../protocol/district/file-limits.ts';
+import { EXPANSION_MAX, FREE_EXPANSION_BYTES } from '../../runtime/files/text-stream.ts';
 
 /** A limit that is omitted does not exist, or follows from the size. */
 interface Row {
@@ -105,6 +106,10 @@ const ROWS: readonly Row[] = [
     size: formatBytes(UTDF_BYTES_MAX),
     line: formatLength(ROW_LENGTH_MAX),
     counts: [formatCount(UTDF_LINES_MAX, 'lines')],
+  },
+  {
+    file: 'SUMO, OpenStreetMap or Synchro file in gzip',
+    size: `${EXPANSION_MAX} times its compressed size, but at least ${formatBytes(FREE_EXPANSION_BYTES)}`,
   },
   {
     file: 'Any event log',

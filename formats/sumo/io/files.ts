@@ -59,6 +59,9 @@ export const mayContainAny = async (file: string, texts: readonly string[]): Pro
 };
 
 async function* streamChunks(file: string, charactersMax: number): AsyncGenerator<string> {
+  const { size } = await stat(file);
+  if (size > charactersMax)
+    throw new SumoError(`the file has ${size} bytes, but the limit is ${charactersMax}`);
   try {
     yield* streamText(file, charactersMax);
   } catch (error) {

@@ -220,11 +220,17 @@ describe('a compressed network', () => {
 
   test('is decompressed only up to the size limit', async () => {
     const file = join(folder, 'bomb.net.xml.gz');
-    writeFileSync(file, gzipSync(Buffer.alloc(20_000_000, 0x20)));
-    expect(await read(file)).toBe(20_000_000);
+    writeFileSync(file, gzipSync(Buffer.alloc(8_000_000, 0x20)));
+    expect(await read(file)).toBe(8_000_000);
     await expect(read(file, 1_000_000)).rejects.toThrow(
       'the file exceeds the limit of 1000000 characters',
     );
+  });
+
+  test('is refused if it expands more than real data does', async () => {
+    const file = join(folder, 'repeated.net.xml.gz');
+    writeFileSync(file, gzipSync('<a/>'.repeat(5_000_000)));
+    await expect(read(file)).rejects.toThrow('expands to more than 250 times its size');
   });
 
   test('that is truncated or missing raises an error instead of hanging', async () => {

@@ -4,7 +4,12 @@
  */
 import { expect, test } from 'vitest';
 import { readSumoConfig } from '../../../formats/sumo/io/config.ts';
-import { ATTRIBUTES_MAX, DEPTH_MAX, VALUE_CHARACTERS_MAX } from '../../../formats/sumo/io/xml.ts';
+import {
+  ATTRIBUTES_MAX,
+  DEPTH_MAX,
+  GAP_CHARACTERS_MAX,
+  VALUE_CHARACTERS_MAX,
+} from '../../../formats/sumo/io/xml.ts';
 import { readSumoNetwork } from '../../../formats/sumo/network/sumo-network.ts';
 import { readTrips } from '../../../studies/drive/results/trips.ts';
 
@@ -32,6 +37,7 @@ const rows: readonly [string, string, RegExp][] = [
     '<net>\n<edge hasOwnProperty="1" id="a"/></net>',
     /^line 2: the attribute name hasOwnProperty is not allowed/,
   ],
+  ['endless spaces', `<net>${' '.repeat(GAP_CHARACTERS_MAX)}`, /^line 1: .* than \d+ characters/],
   ['excessive nesting', '<net>'.repeat(100_000), /^line 1: <net> is nested more than/],
   ['an element with too many attributes', `<net ${names}/>`, /^line 1: <net> has 257 attributes/],
   [
