@@ -2,9 +2,11 @@
  * The `jobs` benchmark: runs each job as a process of its own, at its usual size and at ten times
  * that. GNU `time` measures it, because its figures include child processes such as SUMO.
  */
-import { spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { mapSamples } from '../figure-table.ts';
 import { JobInputs } from '../jobs/job-inputs.ts';
 import { JOBS, type Job } from '../jobs/job-table.ts';
@@ -32,17 +34,21 @@ const createProject = ({ dist }: Revision): string => {
   return folder;
 };
 
-const measureJob = (job: Job, size: number, inputs: JobInputs, revision: Revision): Cost => {
+const measureJob = async (
+  job: Job,
+  size: number,
+  inputs: JobInputs,
+  revision: Revision,
+): Promise<Cost> => {
   const cwd = createProject(revision);
   if (job.module) writeFileSync(join(cwd, 'job.mjs'), job.module(size, inputs));
   const args = job.args ? [revision.cli, ...job.args(size, inputs).map(String)] : ['job.mjs'];
-  const command = ['timeout', `${TIMEOUT_S}`, process.execPath, ...args];
-  const { status, stderr, error } = spawnSync(
-    'time',
-    ['--quiet', '--output=cost', '--format=%e %U %S %M', ...command],
-    { cwd, stdio: ['ignore', 'ignore', 'pipe'], encoding: 'utf8', maxBuffer: 2 ** 30 },
-  );
-  if (error) throw new Error(`the benchmark needs GNU time: ${error.message}`);
+  const command = ['timeout', '--foreground', `${TIMEOUT_S}`, process.execPath, ...args];
+  const child = spawn('time', ['--quiet', '--output=cost', '--format=%e %U %S %M', ...command], {
+    cwd,
+    stdio: ['ignore', 'ignore', 'pipe'],
+  });
+  const [[status], stderr] = await Promise.all([once(child, 'close'), text(child.stderr)]);
   const figures = readFileSync(join(cwd, 'cost'), 'utf8').split(' ').map(Number);
   const [wallS = 0, userS = 0, systemS = 0, peakKiB = 0] = figures;
   removeTempFolder(cwd);
@@ -58,7 +64,7 @@ export const benchJobs = async (run: BenchRun): Promise<void> => {
     for (const size of options.scales.map((scale) => scale * job.usual)) {
       const label = `${name}, ${size} ${job.unit}`;
       const costs = await sampleAlternately(revisions, options.runs, async (revision) => {
-        const cost = measureJob(job, size, inputs, revision);
+        const cost = await measureJob(job, size, inputs, revision);
         const { failure, cpuS, peakMB } = cost;
         const result = failure ?? `${cpuS.toFixed(1)} s of CPU time, ${Math.round(peakMB)} MB`;
         log(`${label} (${revision.name}): ${result}`);
