@@ -2,6 +2,7 @@
  * `greenwave export DISTRICT.json`: converts a district file to the formats of other tools. Each
  * format has its own option and its own module.
  */
+
 import { Option } from 'commander';
 import { exportGeojson } from '../../formats/geojson/export-geojson.ts';
 import type { Warning } from '../../formats/import/imported-district.ts';
@@ -15,6 +16,7 @@ import { assertWritableFile } from '../../runtime/files/system-errors.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
+import { isLargeInput } from '../output/large-input.ts';
 
 interface ExportArguments {
   readonly output: string;
@@ -104,6 +106,8 @@ greenwave export districts/arterial.json --geojson --origin 50.11,8.68 --status 
     }
     if (!usesStdout) withWriteErrors(output, () => assertWritableFile(output));
     const district = readDistrict(file);
+    if (options.sumo !== undefined && isLargeInput([options.sumo]))
+      printError(`reading ${options.sumo}, and exporting the programs …`);
     const { text, count, noun, warnings } = await exportDistrict(district, options);
     if (usesStdout) process.stdout.write(text);
     else writeOutputFile(output, text);

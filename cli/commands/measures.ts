@@ -3,8 +3,10 @@
  * logs of any controller. Results are written to standard output or to files, and diagnostics to
  * standard error.
  */
+
 import { setFlagsFromString } from 'node:v8';
 import { InvalidArgumentError, Option } from 'commander';
+import type { ReportActivity } from '../../protocol/activity.ts';
 import { parseDuration } from '../../protocol/time-span.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import { createPrinter } from '../../runtime/io/process-io.ts';
@@ -18,6 +20,8 @@ import {
 import type { MeasureInfo, MeasureName } from '../../studies/measures/measure.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { durationInRange } from '../options/durations.ts';
+import { isLargeInput } from '../output/large-input.ts';
+import { withProgress } from '../output/progress.ts';
 import {
   createBufferedWriter,
   createCsvWriter,
@@ -124,7 +128,11 @@ export const measuresCommand: DocumentedCommand = new DocumentedCommand('measure
     ],
     exits: { 0: 'the measures were printed or written' },
   })
-  .action((logs: string[], options: Options) => run(logs, options));
+  .action((logs: string[], options: Options) =>
+    isLargeInput(logs)
+      ? withProgress('reading the logs', (onProgress) => run(logs, options, onProgress))
+      : run(logs, options),
+  );
 
 /**
  * V8 flags that keep the heap small, because few events are alive at a time: objects start in the
@@ -137,7 +145,11 @@ const V8_FLAGS = [
   '--no-parallel-scavenge',
 ];
 
-const run = async (paths: readonly string[], options: Options): Promise<void> => {
+const run = async (
+  paths: readonly string[],
+  options: Options,
+  onProgress?: ReportActivity,
+): Promise<void> => {
   for (const flag of V8_FLAGS) setFlagsFromString(flag);
   const { measures, batches } = await computeMeasureBatches(paths, {
     measures: options.measure,
@@ -150,7 +162,12 @@ const run = async (paths: readonly string[], options: Options): Promise<void> =>
     onWarning: printError,
   });
   const writer = createRowWriter(options, measures);
-  for await (const rows of batches) for (const row of rows) writer.write(row);
+  let count = 0;
+  for await (const rows of batches) {
+    for (const row of rows) writer.write(row);
+    count += rows.length;
+    onProgress?.(`${count} rows computed`);
+  }
   writer.end();
 };
 

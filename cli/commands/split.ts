@@ -2,6 +2,7 @@
  * `greenwave split CITY.json -o FOLDER`: splits a city into districts that each fit in one network
  * segment. Nothing is written unless all districts are valid.
  */
+
 import { Option } from 'commander';
 import { writeDistrictFiles } from '../../gateways/city/split/district-files.ts';
 import { splitCity } from '../../gateways/city/split/split-city.ts';
@@ -12,6 +13,7 @@ import { pluralise } from '../../runtime/pluralise.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { forceOption } from '../options/force-option.ts';
 import { integerInRange } from '../options/options.ts';
+import { isLargeInput } from '../output/large-input.ts';
 import { type OutputWriter, stdioWriter } from '../output/output-writer.ts';
 import { formatSplit, summariseSplit } from '../output/split-text.ts';
 
@@ -61,9 +63,11 @@ export const runSplit = (
   { output, maxIntersections = DEFAULT_DISTRICT_SIZE_MAX, json, force }: Options,
   writer: OutputWriter = stdioWriter,
 ): void => {
+  const isLarge = isLargeInput([file]);
+  if (isLarge) writer.writeMessage(`reading ${file} …\n`);
   const city = readCity(file);
   const { length: count } = city.intersections;
-  const showsProgress = count > INTERSECTIONS_MAX;
+  const showsProgress = isLarge || count > INTERSECTIONS_MAX;
   if (showsProgress)
     writer.writeMessage(`${file} has ${count} intersections; computing borders …\n`);
   const split = splitCity(city, maxIntersections);
