@@ -15,6 +15,8 @@ export interface Job extends JobSize {
   readonly args?: Build<readonly (string | number)[]>;
   /** The text of `job.mjs` in the working directory. It is run if the job has no arguments. */
   readonly module?: Build<string>;
+  /** The expected exit code. Default: 0. */
+  readonly exitCode?: number;
 }
 
 const signals: JobSize = { usual: 4, unit: 'signals' };
@@ -108,7 +110,13 @@ const COMMANDS: Readonly<Record<string, Job>> = {
     unit: 'minutes',
     args: (n) => ['simulate', '--nodes', 6, '--minutes', n],
   },
-  check: { usual: 3000, unit: 'states', args: (n) => ['check', 'elections', '--states-max', n] },
+  check: {
+    usual: 3000,
+    unit: 'states',
+    // A search that stops at its limit has proved nothing.
+    exitCode: 1,
+    args: (n) => ['check', 'elections', '--states-max', n],
+  },
   generate: { ...states, module: declareMachine, args: () => ['generate', './job.mjs', ...OUTPUT] },
 };
 

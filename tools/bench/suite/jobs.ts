@@ -53,7 +53,12 @@ const measureJob = async (
   const [wallS = 0, userS = 0, systemS = 0, peakKiB = 0] = figures;
   removeTempFolder(cwd);
   const failure = `exit code ${status}: ${stderr.trim().split('\n').at(-1)?.slice(0, 100)}`;
-  return { wallS, cpuS: userS + systemS, peakMB: peakKiB / 1024, ...(status !== 0 && { failure }) };
+  return {
+    wallS,
+    cpuS: userS + systemS,
+    peakMB: peakKiB / 1024,
+    ...(status !== (job.exitCode ?? 0) && { failure }),
+  };
 };
 
 export const benchJobs = async (run: BenchRun): Promise<void> => {
