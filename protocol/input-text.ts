@@ -73,7 +73,7 @@ export class InputDecoder {
       return this.write(undecoded);
     }
     this.#line += countLineBreaks(text);
-    if (this.#detectCodePage && /\P{ASCII}/u.test(text)) this.#detectCodePage = undefined;
+    if (this.#detectCodePage && /[\u0080-\uffff]/.test(text)) this.#detectCodePage = undefined;
     if (this.#detectCodePage)
       this.#pending = Uint8Array.of(...this.#pending, ...bytes.subarray(text.length));
     return text;

@@ -67,20 +67,39 @@ export function* readRecords(text: string, createError: CreateLineError): Genera
   records.end();
 }
 
-const parse = (text: string, delimiter: string, options?: { fastMode: true }) =>
-  Papa.parse<string[]>(text, { delimiter, newline: '\n', ...options });
-
-/** Returns the fields of a record. Quotes that enclose no whole field, as in `"A" Street`, are text. */
-export const splitRecord = (text: string, separator: string): string[] => {
-  const { data, errors } = parse(text, separator);
-  const isQuoted = errors.length === 0 && data.length === 1;
-  return (isQuoted ? data : parse(text, separator, { fastMode: true }).data)[0] ?? [''];
+/** The fast path for records without quotes. With Papa Parse, an event log takes 80% longer to read. */
+const splitUnquoted = (text: string, separator: string): string[] => {
+  const fields: string[] = [];
+  let at = 0;
+  for (let end = text.indexOf(separator); end >= 0; end = text.indexOf(separator, at)) {
+    fields.push(text.slice(at, end));
+    at = end + 1;
+  }
+  fields.push(text.slice(at));
+  return fields;
 };
 
-/** Like `splitRecord` for each record, and several times as fast. */
+/** Returns undefined if a quote is malformed. */
+const splitQuoted = (texts: readonly string[], delimiter: string): string[][] | undefined => {
+  // Papa Parse treats the start and the end of a text differently, so those are empty lines.
+  const { data, errors } = Papa.parse<string[]>(['', ...texts, ''].join('\n'), {
+    delimiter,
+    newline: '\n',
+  });
+  return errors.length === 0 && data.length === texts.length + 2 ? data.slice(1, -1) : undefined;
+};
+
+const hasQuote = (text: string): boolean => text.includes('"');
+
+/** Returns the fields of a record. Quotes that enclose no whole field, as in `"A" Street`, are text. */
+export const splitRecord = (text: string, separator: string): string[] =>
+  (hasQuote(text) && splitQuoted([text], separator)?.[0]) || splitUnquoted(text, separator);
+
+/** Like `splitRecord` for each record, and several times as fast on records with quotes. */
 export const splitRecords = (records: readonly CsvRecord[], separator: string): string[][] => {
-  const { data, errors } = parse(records.map(({ text }) => text).join('\n'), separator);
-  return errors.length === 0 && data.length === records.length
-    ? data
-    : records.map(({ text }) => splitRecord(text, separator));
+  const texts = records.map(({ text }) => text);
+  return (
+    (texts.some(hasQuote) && splitQuoted(texts, separator)) ||
+    texts.map((text) => splitRecord(text, separator))
+  );
 };

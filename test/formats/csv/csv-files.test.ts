@@ -6,7 +6,7 @@ import { Readable } from 'node:stream';
 import iconv from 'iconv-lite';
 import { afterAll, expect, test } from 'vitest';
 import { formatCsv } from '../../../formats/csv/csv-text.ts';
-import { readRecords, splitRecords } from '../../../formats/csv/records.ts';
+import { readRecords, splitRecord, splitRecords } from '../../../formats/csv/records.ts';
 import { createCellEditor } from '../../../formats/synchro/cell-editor.ts';
 import { createLineError, readTables } from '../../../formats/synchro/utdf/tables.ts';
 import { decodeUtdf } from '../../../formats/synchro/utdf/utdf-decoding.ts';
@@ -51,12 +51,18 @@ test.each(['windows-1252', 'utf-8'])('a text in %s may be cut anywhere', async (
 test.each([
   ['separators and quotes', '"a,b","c""d",e', ['a,b', 'c"d', 'e']],
   ['line breaks', '"a\r\n\r\nb",c', ['a\n\nb', 'c']],
-  ['spaces after a quote', '"a" ,b', ['a', 'b']],
+  ['spaces after a quote', '"a" ,"b" ', ['a', 'b']],
   ['quotes that are part of a name', '"A" Street,12" pipe', ['"A" Street', '12" pipe']],
 ])('a record may have %s', (_, text, fields) => {
   const records = [...readRecords(`1,2\n${text}\n"3",4\n`, createLineError)].flat();
   expect(splitRecords(records, ',')).toEqual([['1', '2'], fields, ['3', '4']]);
+  expect(splitRecord(records[1]?.text ?? '', ',')).toEqual(fields);
   expect(records.at(-1)?.line).toBe(text.split('\n').length + 2);
+});
+
+test('headings may be in full-width letters', () => {
+  const { phases } = readTables(EXAMPLE.replaceAll('INTID', 'ＩＮＴＩＤ'));
+  expect(phases).toEqual(readTables(EXAMPLE).phases);
 });
 
 test('a quote that is never closed is refused with its line', () => {
