@@ -32,6 +32,19 @@ describe.skipIf(isSkipped('seed peers', missingForHosts))('without multicast', (
     await testbed.heal('… and restarted');
   });
 
+  scenario('a silent follower leaves every view, alone and together with the leader', async () => {
+    const { cluster, leader } = testbed;
+    const [follower = ''] = testbed.others(leader);
+    testbed.expectLampsOf(testbed.others(leader, follower));
+    cluster.signal(follower, 'SIGSTOP');
+    await testbed.expectRecovery('follower suspended', testbed.others(follower), machineMs());
+    cluster.signal(follower, 'SIGCONT');
+    await testbed.expectRecovery('… and resumed', cluster.nodes, machineMs());
+    for (const node of [leader, follower]) cluster.signal(node, 'SIGSTOP');
+    await testbed.expectRecovery('both suspended', testbed.others(leader, follower), machineMs());
+    await testbed.heal('… and resumed');
+  });
+
   scenario('a partition heals and a node rejoins while the only seed is dead', async () => {
     const { cluster } = testbed;
     const running = testbed.others(SEED_NODE);

@@ -20,9 +20,15 @@ export const simulateJournal = async (
   nodes: number,
   untilMs: number,
   scheduleFaults: (city: Simulation) => void = () => {},
+  { seedPeers = false } = {},
 ): Promise<SimulatedJournal> => {
   const lines: JournalLine[] = [];
-  const city = createSimulation({ seed: 3, district: nodes, journal: (line) => lines.push(line) });
+  const city = createSimulation({
+    seed: 3,
+    district: nodes,
+    seedPeers,
+    journal: (line) => lines.push(line),
+  });
   city.start();
   scheduleFaults(city);
   await city.run(untilMs);

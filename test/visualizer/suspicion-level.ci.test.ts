@@ -43,3 +43,18 @@ test("the detector's view keeps a failed peer until it returns", async () => {
   expect(restoreView(JSON.parse(JSON.stringify(createSnapshot(state)))).nodes).toEqual(state.nodes);
   expect(at(17_900)).toEqual(['n2 trusted', 'n3 trusted']);
 });
+
+test('in a star, a follower has a φ only for its leader, and the leader for every follower', async () => {
+  const { opening, lines } = await simulateJournal(3, 9_000, () => {}, { seedPeers: true });
+  const history = new History({ ...opening, lines });
+  const position = { t: 8_900, district: history.at(8_900), history };
+  const leader = leaderOf(position.district)?.node ?? '';
+  const [follower = '', other = ''] = ['n1', 'n2', 'n3'].filter((node) => node !== leader);
+  const listRated = (node: string) =>
+    listPeerSuspicions(node, position).flatMap(({ peer, phi }) => (phi === undefined ? [] : peer));
+  expect([listRated(follower), listRated(leader)]).toEqual([[leader], [follower, other]]);
+  expect(withPeerStates(position.district).nodes.get(follower)?.machines).toMatchObject({
+    [`peer:${leader}`]: { monitored: { status: 'trusted' } },
+    [`peer:${other}`]: 'unmonitored',
+  });
+});

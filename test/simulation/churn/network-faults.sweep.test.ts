@@ -1,4 +1,4 @@
-/** Runs 100 seeds of members behind firewalls and one-way links, and 20 without a fault. */
+/** Runs seeds of members behind firewalls and one-way links, without a fault, and with seed peers. */
 import { expect, test } from 'vitest';
 import { runChurn, runOrdinaryChurn } from './random-churn.ts';
 
@@ -12,3 +12,10 @@ test.each(listSeeds(501, 100))('no fault of the network is silent (seed %i)', as
 test.each(listSeeds(1, 20))('failovers and departures cause no warning (seed %i)', async (seed) => {
   expect(await runOrdinaryChurn(seed)).toEqual([]);
 });
+
+test.each(listSeeds(701, 20))(
+  'members without multicast keep a leader, and report each fault (seed %i)',
+  async (seed) => {
+    await runChurn(seed, { hasFilter: seed > 710, isUnicast: true });
+  },
+);

@@ -60,11 +60,12 @@ const chooseFilter = (
  */
 export const runChurn = async (
   seed: number,
-  { hasFilter = false } = {},
+  { hasFilter = false, isUnicast = false } = {},
 ): Promise<Oracle['counts']> => {
   const random = createRandom(seed, 'churn');
   const members = new SimulatedMembers(seed, {
     lossRatio: seed % 4 === 0 ? 0.01 : 0,
+    isUnicast,
     hasKey: hasFilter && seed % 2 === 1,
   });
   const oracle = new Oracle(members);

@@ -78,12 +78,16 @@ export class SimulatedMembers {
 
   constructor(
     seed: number,
-    { hasKey = false, ...faults }: Partial<Faults> & { hasKey?: boolean } = {},
+    {
+      hasKey = false,
+      isUnicast = false,
+      ...faults
+    }: Partial<Faults> & { hasKey?: boolean; isUnicast?: boolean } = {},
   ) {
     this.#seed = seed;
     this.#hasKey = hasKey;
     const random = createRandom(seed, 'network').next;
-    this.network = new MemoryNetwork({ random, later: this.clock.setTimeout, faults });
+    this.network = new MemoryNetwork({ random, later: this.clock.setTimeout, faults, isUnicast });
   }
 
   get up(): Member[] {
