@@ -185,7 +185,7 @@ export const memberChildren = {
     ...(hasUnusedStore(node) && { isUnused: true }),
   })),
   reload: child(reloadMachine, () => undefined),
-  keys: child(keysMachine, ({ id, district }) => ({ id, district })),
+  keys: child(keysMachine, ({ id, district, isObserver }) => ({ id, district, isObserver })),
 };
 
 export const memberMachines: MachinesOf<typeof memberChildren> = machinesOf(memberChildren);

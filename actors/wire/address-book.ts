@@ -21,6 +21,10 @@ export class AddressBook {
     return this.#nodes.get(peer) ?? this.#observers.get(peer);
   }
 
+  isObserver(peer: string): boolean {
+    return this.#observers.has(peer);
+  }
+
   entries(): [string, Address][] {
     return [...this.#nodes, ...this.#observers];
   }

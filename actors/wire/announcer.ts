@@ -19,11 +19,17 @@ type Announcement = Only<Message, 'membership.announce'>;
 const OBSERVER_PAUSES_MS = [200, 600, 2_000];
 /** A joining node asks four times within a second, and the roster depends on prompt responses. */
 const NODE_PAUSES_MS = [0, 0, 0, 0, ...OBSERVER_PAUSES_MS];
+/**
+ * With seed peers, each request of an observer brings a response from every node. This is how long an
+ * observer waits for those, and how long a node assumes that its own is still on the way.
+ */
+const RESPONSE_WAIT_MS = 1_500;
 /** At rest, the members receive every 64th periodic announcement. */
 const DOUBLINGS_MAX = 6;
 
 interface AnnouncerOptions extends Pick<PacerOptions, 'clock' | 'readRoundTripMs'> {
   readonly isObserver: boolean;
+  readonly isUnicast: () => boolean;
   readonly send: (announcement: Announcement, audience: Audience) => void;
 }
 
@@ -33,6 +39,9 @@ const describe = ({ asks: _, leader, term, ...fields }: Announcement): string =>
 
 export class Announcer {
   readonly #pacer: Pacer;
+  readonly #options: AnnouncerOptions;
+  /** When each challenger was last sent the latest announcement. */
+  readonly #servedAtMs = new Map<string, number>();
   #latest: Announcement | undefined;
   /** True if one of the merged announcements asks for responses. */
   #asks = false;
@@ -42,7 +51,9 @@ export class Announcer {
   /** The offset of the host's clock from the monotonic one, as the members know it. */
   #clockOffsetMs: number | undefined;
 
-  constructor({ isObserver, send, ...options }: AnnouncerOptions) {
+  constructor(options: AnnouncerOptions) {
+    const { clock, isObserver, isUnicast, send } = options;
+    this.#options = options;
     const sendLatest = () => {
       const [asks, audience = {}] = [this.#asks, this.#audience];
       this.#asks = false;
@@ -50,7 +61,9 @@ export class Announcer {
       if (this.#latest) send({ ...this.#latest, asks }, audience);
     };
     const pausesMs = isObserver ? OBSERVER_PAUSES_MS : NODE_PAUSES_MS;
-    this.#pacer = new Pacer({ ...options, pausesMs, send: sendLatest });
+    const readRoundTripMs = () =>
+      Math.max(options.readRoundTripMs?.() ?? 0, isObserver && isUnicast() ? RESPONSE_WAIT_MS : 0);
+    this.#pacer = new Pacer({ clock, pausesMs, readRoundTripMs, send: sendLatest });
   }
 
   get latest(): Announcement | undefined {
@@ -62,11 +75,38 @@ export class Announcer {
     const isRepetition = this.#latest && describe(this.#latest) === describe(announcement);
     this.#latest = announcement;
     this.#asks ||= announcement.asks;
-    if (!isRepetition) this.#trickle = TRICKLE_START;
+    if (!isRepetition) {
+      this.#trickle = TRICKLE_START;
+      this.#servedAtMs.clear();
+    }
     const maySkip = knownTo !== undefined && !this.#endRound();
     this.#audience = maySkip ? (this.#audience ?? { knownTo }) : {};
     if (isRepetition) this.#pacer.request();
     else this.#pacer.sendNow();
+  }
+
+  /** Sends the announcement that follows the response to a challenge. */
+  repeat(announcement: Announcement, audience: Audience): void {
+    if (this.#options.isUnicast()) this.#options.send(announcement, audience);
+    else this.announce(announcement);
+  }
+
+  recordServed(peers: readonly string[]): void {
+    this.#forgetServed();
+    for (const peer of peers) this.#servedAtMs.set(peer, this.#options.clock.now());
+  }
+
+  /** Lists the challengers to which the latest announcement has just been sent. */
+  listServed(): string[] {
+    this.#forgetServed();
+    return [...this.#servedAtMs.keys()];
+  }
+
+  /** Drops an observer's pending request, because the responses to an earlier one are arriving. */
+  onResponse(): void {
+    if (!this.#options.isObserver || !this.#options.isUnicast() || !this.#asks) return;
+    this.#asks = false;
+    this.#pacer.cancel();
   }
 
   /** Handles the announcement or heartbeat of another member of this cluster. */
@@ -95,6 +135,12 @@ export class Announcer {
 
   cancel(): void {
     this.#pacer.cancel();
+  }
+
+  #forgetServed(): void {
+    const nowMs = this.#options.clock.now();
+    for (const [peer, atMs] of this.#servedAtMs)
+      if (nowMs - atMs >= RESPONSE_WAIT_MS) this.#servedAtMs.delete(peer);
   }
 
   /** Returns true if the members are due to receive the announcement. */

@@ -3,7 +3,8 @@
  * message arrives from an unknown incarnation of a sender, the node multicasts a random nonce. The
  * sender multicasts its response and then repeats its last membership announcement, because the
  * original announcement was ignored. A challenge names the senders that must respond, except that
- * of a process which has verified nobody yet, and so needs a response from all.
+ * of a process which has verified nobody yet, and so needs a response from all. With seed peers, the
+ * other challenges and all responses are copied only to the hosts that they concern.
  * All work is bounded, because any attacker who can replay old messages can trigger challenges. Two
  * alternatives were rejected. Checking the age of the header's `timestamp` is unreliable, because
  * wall clocks may be wrong. Persisting the counters of all senders costs one disk write per
@@ -12,6 +13,7 @@
 import type { Only } from '../../protocol/cluster/event.ts';
 import { CHALLENGED_MAX, NONCES_MAX } from '../../protocol/cluster/key-messages.ts';
 import type { Message } from '../../protocol/cluster/messages.ts';
+import type { Audience } from '../../protocol/cluster/requests.ts';
 import type { Clock } from '../bus/clock.ts';
 import { Pacer } from './pacer.ts';
 
@@ -49,13 +51,24 @@ export interface ChallengeOptions {
   readonly district: string;
   readonly clock: Clock;
   readonly nonce: () => string;
-  readonly send: (message: Message) => void;
+  readonly send: (message: Message, audience: Audience) => void;
+  /** Called after the announcement has been sent to the processes with these ids. */
+  readonly onAnnounced?: (peers: readonly string[]) => void;
   /**
    * Returns the node's most recent membership announcement. The node sends it again after
    * responding to a challenge.
    */
   readonly announcement: () => Message | undefined;
 }
+
+interface Sender {
+  readonly id: string;
+  readonly host: string;
+}
+
+const buildAudience = (senders: readonly Sender[]): Audience => ({
+  neededBy: senders.map(({ host }) => ({ host })),
+});
 
 interface Backoff {
   waitMs: number;
@@ -67,10 +80,10 @@ export class FreshnessChallenge {
   readonly #unproven = new Map<string, Backoff>();
   /** Maps the nonce of each outstanding challenge to its expiry time. */
   readonly #outstanding = new Map<string, number>();
-  readonly #receivedNonces = new Set<string>();
+  readonly #receivedNonces = new Map<string, Sender>();
   #nextChallengeMs = Number.NEGATIVE_INFINITY;
-  /** The id of each sender incarnation that awaits the next challenge. */
-  readonly #challenged = new Map<string, string>();
+  /** Each sender incarnation that awaits the next challenge. */
+  readonly #challenged = new Map<string, Sender>();
   /** The sender incarnations whose challenges this process has received. */
   readonly #challengers = new Set<string>();
   readonly #responses: Pacer;
@@ -105,7 +118,7 @@ export class FreshnessChallenge {
    * Records a message from an unknown sender incarnation, and sends a challenge if the backoff
    * interval has elapsed. Returns true if the sender has ignored several challenges.
    */
-  challenge(senderKey: string, id: string): boolean {
+  challenge(senderKey: string, sender: Sender): boolean {
     const { clock } = this.#options;
     const nowMs = clock.now();
     const backoff = this.#unproven.get(senderKey);
@@ -117,7 +130,7 @@ export class FreshnessChallenge {
       this.#unproven.delete(oldest);
     }
     this.#unproven.set(senderKey, { waitMs, dueMs: nowMs + waitMs });
-    if (this.#challenged.size < UNPROVEN_MAX) this.#challenged.set(senderKey, id);
+    if (this.#challenged.size < UNPROVEN_MAX) this.#challenged.set(senderKey, sender);
     if (this.#challengeTimer !== undefined) return isUnresponsive;
     const delayMs = this.#nextChallengeMs - nowMs;
     if (delayMs <= 0) this.#sendChallenge();
@@ -126,14 +139,14 @@ export class FreshnessChallenge {
   }
 
   /** Schedules the response to a challenge from another authenticated node. */
-  respond({ nonce, of }: Only<Message, 'wire.challenge'>, senderKey: string): void {
+  respond({ nonce, of }: Only<Message, 'wire.challenge'>, senderKey: string, sender: Sender): void {
     if (of && !of.includes(this.#options.id)) return;
     if (!this.#challengers.has(senderKey)) {
       if (this.#challengers.size >= UNPROVEN_MAX) this.#challengers.clear();
       this.#challengers.add(senderKey);
       this.#responses.reset(COLLECT_MS);
     }
-    if (this.#receivedNonces.size < NONCES_MAX) this.#receivedNonces.add(nonce);
+    if (this.#receivedNonces.size < NONCES_MAX) this.#receivedNonces.set(nonce, sender);
     this.#responses.request(COLLECT_MS);
   }
 
@@ -172,26 +185,36 @@ export class FreshnessChallenge {
       if (untilMs < nowMs) this.#outstanding.delete(issuedNonce);
     const newNonce = nonce();
     this.#outstanding.set(newNonce, nowMs + RESPONSE_TIMEOUT_MS);
-    const of = [...this.#challenged.values()];
+    const senders = [...this.#challenged.values()];
+    const of = senders.map(({ id }) => id);
     this.#challenged.clear();
     const isForAll = !this.#hasVerified || of.length > CHALLENGED_MAX;
     // Senders that appear in the meantime will probably respond to this challenge.
     this.#nextChallengeMs =
       nowMs + (this.#hasVerified ? CHALLENGE_INTERVAL_MS_MIN : FIRST_RESPONSES_MS);
-    send({ type: 'wire.challenge', district, nonce: newNonce, ...(!isForAll && { of }) });
+    send(
+      { type: 'wire.challenge', district, nonce: newNonce, ...(!isForAll && { of }) },
+      isForAll ? {} : buildAudience(senders),
+    );
   };
 
   readonly #sendResponse = (): void => {
-    const { clock, send, district, announcement } = this.#options;
-    const nonces = [...this.#receivedNonces];
+    const { clock, send, district, announcement, onAnnounced } = this.#options;
+    const [nonces, senders] = [
+      [...this.#receivedNonces.keys()],
+      [...this.#receivedNonces.values()],
+    ];
+    const audience = buildAudience(senders);
     this.#receivedNonces.clear();
-    send({ type: 'wire.proof', district, nonces });
+    send({ type: 'wire.proof', district, nonces }, audience);
     // Delay the membership announcement slightly. Networks may reorder datagrams that are sent in
     // quick succession, and peers ignore an announcement that arrives before the challenge
     // response.
     this.#announcementTimer = clock.setTimeout(() => {
       const lastAnnouncement = announcement();
-      if (lastAnnouncement) send(lastAnnouncement);
+      if (!lastAnnouncement) return;
+      send(lastAnnouncement, audience);
+      onAnnounced?.(senders.map(({ id }) => id));
     }, COLLECT_MS);
   };
 }

@@ -13,6 +13,7 @@ export interface PacerOptions {
   readonly clock: Clock;
   /** The successive pauses between two datagrams. The last one repeats. */
   readonly pausesMs: readonly number[];
+  /** Returns the least length of a pause. */
   readonly readRoundTripMs?: () => number;
   readonly send: () => void;
 }

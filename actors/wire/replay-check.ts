@@ -59,7 +59,7 @@ export class ReplayCheck {
    * - `neither`: the message is a replay challenge or a response to one, or its sender is not
    *   verified yet.
    */
-  check({ message, counter, life: senderKey }: DecodedMessage, { via }: Origin): Freshness {
+  check({ message, counter, life: senderKey }: DecodedMessage, { via, host }: Origin): Freshness {
     const proof = this.#challenge;
     const accepted = isChallengeOrProof(message) ? 'neither' : 'new';
     if (!proof) {
@@ -69,7 +69,7 @@ export class ReplayCheck {
     }
     if (this.#windows.has(senderKey)) {
       if (this.#windows.isNew(senderKey, counter)) {
-        respondIfChallenged(message, senderKey, proof);
+        respondIfChallenged(message, { senderKey, host }, proof);
         return accepted;
       }
       // A sender may appear to send only old message counters for two reasons: its messages are
@@ -77,11 +77,11 @@ export class ReplayCheck {
       // sender forever. In both cases, challenge the sender as if it were unknown.
       if (!this.#windows.isIdle(senderKey, IDLE_TIMEOUT_MS)) return 'repeated';
     }
-    respondIfChallenged(message, senderKey, proof);
+    respondIfChallenged(message, { senderKey, host }, proof);
     // Only multicast messages need a replay challenge, because messages recorded on one TLS
     // connection cannot be replayed on another.
     if (via === 'all' && !isProof(message, proof)) {
-      return proof.challenge(senderKey, message.from) ? 'unproven' : 'neither';
+      return proof.challenge(senderKey, { id: message.from, host }) ? 'unproven' : 'neither';
     }
     proof.recordVerified(senderKey);
     this.#windows.begin(senderKey, counter);
@@ -91,11 +91,11 @@ export class ReplayCheck {
 
 const respondIfChallenged = (
   message: ReceivedMessage,
-  senderKey: string,
+  { senderKey, host }: { readonly senderKey: string; readonly host: string },
   proof: FreshnessChallenge,
 ): void => {
   if (message.type === 'wire.challenge')
-    proof.respond(messageAs<'wire.challenge'>(message), senderKey);
+    proof.respond(messageAs<'wire.challenge'>(message), senderKey, { id: message.from, host });
 };
 
 const isProof = (message: ReceivedMessage, proof: FreshnessChallenge): boolean =>

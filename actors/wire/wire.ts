@@ -177,9 +177,15 @@ class Wire {
     options.rejections?.(() => rejections.counts());
     this.#announcer = new Announcer({
       isObserver: node.isObserver,
+      isUnicast: () => this.#port?.isUnicast === true,
       clock,
       readRoundTripMs: () => this.#challenge?.readRoundTripMs() ?? 0,
-      send: (message, audience) => this.#transmit({ to: ALL, message, ...audience }),
+      send: (message, audience) => {
+        // Unlike an observer, a node needs a second announcement once it has joined the cluster.
+        const served = this.#announcer.listServed().filter((id) => this.#addresses.isObserver(id));
+        const knownTo = [...(audience.knownTo ?? []), ...(audience.neededBy ? [] : served)];
+        this.#transmit({ to: ALL, message, ...audience, knownTo });
+      },
     });
     this.#challenge =
       seal &&
@@ -188,7 +194,11 @@ class Wire {
         district: node.district,
         clock,
         nonce: () => seal.nonce(),
-        send: (message) => this.#send({ to: ALL, message }),
+        send: (message, audience) =>
+          message.type === 'membership.announce'
+            ? this.#announcer.repeat(message, audience)
+            : this.#send({ to: ALL, message, ...audience }),
+        onAnnounced: (peers) => this.#announcer.recordServed(peers),
         announcement: () => this.#announcer.latest,
       });
     this.#introducer = seal && new Introducer(seal, clock, (bytes) => this.#port?.sendAll(bytes));
@@ -233,7 +243,8 @@ class Wire {
           return;
         }
         const { host, port: portNumber } = port.address;
-        this.#introducer?.introduce();
+        // With seed peers, the grants have preceded the hellos.
+        if (!port.isUnicast) this.#introducer?.introduce();
         options.deliver({
           type: 'wire.opened',
           host,
@@ -358,9 +369,8 @@ class Wire {
       const isUnicast = this.#port?.isUnicast === true;
       const filter = isUnicast ? buildRecipientFilter(audience, this.#addresses) : undefined;
       this.#port?.sendAll(encoded.bytes, !isHighPriority(encoded.type), filter);
-      const { neededBy = [] } = audience;
-      for (const to of isUnicast && neededBy.length > 0 ? neededBy : [ALL])
-        this.#reportSent(typeof to === 'string' ? to : formatAddress(to), encoded);
+      const ids = audience.neededBy?.filter((peer) => typeof peer === 'string') ?? [];
+      for (const to of isUnicast && ids.length > 0 ? ids : [ALL]) this.#reportSent(to, encoded);
       return;
     }
     for (const [peer, address] of this.#addresses.entries()) this.#sendOne(peer, address, encoded);
@@ -450,6 +460,12 @@ class Wire {
     const namesLeader =
       received.type === 'membership.announce' || received.type === 'detector.beat';
     if (namesLeader && received.group === this.#admission.group) this.#announcer.compare(received);
+    if (
+      received.type === 'membership.announce' &&
+      received.leader !== undefined &&
+      received.phase === 'member'
+    )
+      this.#announcer.onResponse();
     this.#verifyCommands(received);
     this.#exchangeRecords(received, author);
     this.#options.deliver(received);

@@ -9,15 +9,18 @@ import type { VoteRefusalCode } from './reason-codes.ts';
 /** A peer's id, or the address of a process that may not be known by its id. */
 export type Recipient = string | { host: string; port: number };
 
+/** A recipient, or every process on a host. */
+type Listener = Recipient | { host: string };
+
 /**
  * Limits the copies of a routine broadcast (`quiet-feature.ts`). Processes that are not quiet still
  * receive it, and on multicast everybody does.
  */
 export interface Audience {
   /** The only quiet processes that need the message. */
-  neededBy?: readonly Recipient[];
+  neededBy?: readonly Listener[];
   /** The quiet processes that would learn nothing from the message. */
-  knownTo?: readonly Recipient[];
+  knownTo?: readonly Listener[];
   /** True if only quiet processes understand the message, so that the others are skipped. */
   isForQuiet?: boolean;
 }

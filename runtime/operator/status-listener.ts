@@ -6,6 +6,7 @@ import { realClock } from '../../actors/bus/clock.ts';
 import { Announcer } from '../../actors/wire/announcer.ts';
 import { FreshnessChallenge } from '../../actors/wire/freshness-challenge.ts';
 import { Introducer } from '../../actors/wire/introducer.ts';
+import { buildRecipientFilter } from '../../actors/wire/recipients.ts';
 import { ReplayCheck } from '../../actors/wire/replay-check.ts';
 import { decode, encode } from '../../protocol/cluster/codec.ts';
 import type { InboundMessage, Only } from '../../protocol/cluster/event.ts';
@@ -16,6 +17,7 @@ import {
   UNEXPECTED_MAC_TEXT,
 } from '../../protocol/cluster/message-authentication.ts';
 import type { Message } from '../../protocol/cluster/messages.ts';
+import type { Audience } from '../../protocol/cluster/requests.ts';
 import type { Handlers, Origin, Port } from '../../transport/transport.ts';
 import type { Keyring } from '../keys/authentication/keyring.ts';
 import { newIncarnation } from '../store/level-store.ts';
@@ -66,9 +68,10 @@ export class StatusListener implements Handlers {
     this.#keyring = keyring;
     this.#announcer = new Announcer({
       isObserver: true,
+      isUnicast: () => this.#port?.isUnicast === true,
       clock: realClock,
       readRoundTripMs: () => this.#challenge?.readRoundTripMs() ?? 0,
-      send: (message) => this.#send(message),
+      send: (message, audience) => this.#send(message, audience),
     });
     this.#challenge =
       keyring &&
@@ -77,10 +80,10 @@ export class StatusListener implements Handlers {
         district,
         clock: realClock,
         nonce: () => keyring.nonce(),
-        send: (message) =>
+        send: (message, audience) =>
           message.type === 'membership.announce'
-            ? this.#announcer.announce(message)
-            : this.#send(message),
+            ? this.#announcer.repeat(message, audience)
+            : this.#send(message, audience),
         announcement: () => this.#announcer.latest,
       });
     this.#introducer =
@@ -92,7 +95,7 @@ export class StatusListener implements Handlers {
     // A node that has missed the introduction asks for it.
     const isFirst = this.#port === undefined;
     this.#port = port;
-    if (isFirst) this.#introducer?.introduce();
+    if (isFirst && !port.isUnicast) this.#introducer?.introduce();
     this.#announcer.announce(request);
   }
 
@@ -145,7 +148,7 @@ export class StatusListener implements Handlers {
     return 'fault' in opened ? opened.fault : undefined;
   }
 
-  #send(message: Message): void {
+  #send(message: Message, audience: Audience): void {
     const bytes = encode(message, {
       id: this.#id,
       group: '',
@@ -153,6 +156,7 @@ export class StatusListener implements Handlers {
       counter: ++this.#counter,
       timestamp: Date.now() / 1000,
     });
-    this.#port?.sendAll(this.#keyring ? this.#keyring.seal(bytes, 'node') : bytes);
+    const sealed = this.#keyring ? this.#keyring.seal(bytes, 'node') : bytes;
+    this.#port?.sendAll(sealed, false, buildRecipientFilter(audience));
   }
 }

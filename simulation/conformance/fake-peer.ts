@@ -67,7 +67,7 @@ export class FakePeer {
   ): Promise<void> {
     this.#port = await transport.open({
       heard: (bytes, origin) => {
-        this.#respondToChallenge(bytes);
+        this.#respondToChallenge(bytes, origin.host);
         onMessage(bytes, origin);
       },
       lost: onConnectionLost,
@@ -114,11 +114,12 @@ export class FakePeer {
    * Responds to a replay-protection challenge. In a cluster that uses keys, every new sender must
    * prove that its messages are fresh.
    */
-  #respondToChallenge(bytes: Uint8Array): void {
+  #respondToChallenge(bytes: Uint8Array, host: string): void {
     if (!this.#freshness) return;
     const decoded = decode(bytes);
     if ('refused' in decoded || decoded.message.type !== 'wire.challenge') return;
     if (decoded.message.from === this.id) return;
-    this.#freshness.respond(messageAs<'wire.challenge'>(decoded.message), decoded.life);
+    const sender = { id: decoded.message.from, host };
+    this.#freshness.respond(messageAs<'wire.challenge'>(decoded.message), decoded.life, sender);
   }
 }

@@ -29,8 +29,9 @@ class QuietDistrict extends TestDistrict {
     this.ids = Array.from({ length: count }, (_, k) => `n${k + 1}`);
   }
 
-  async start(id: string, options: TestNodeOptions & { isQuiet?: boolean } = {}) {
-    const seal = this.root.createKeyring(id, { role: options.isObserver ? 'gateway' : 'board' });
+  async start(id: string, options: TestNodeOptions & { isQuiet?: boolean; role?: 'person' } = {}) {
+    const { role = options.isObserver ? 'gateway' : 'board' } = options;
+    const seal = this.root.createKeyring(id, { role });
     const wall = () => EPOCH_MS + this.clock.now() + (this.clockErrorsMs.get(id) ?? 0);
     const inner = this.network.transport(id, { isQuiet: options.isQuiet ?? true });
     const transport: Transport = {
@@ -151,6 +152,31 @@ test('a restarted node and a new observer find everybody within 2 s', async () =
   await town.start('command', { isObserver: true });
   await town.advance(2_000);
   expect([...town.ids, 'command'].map((id) => town.countPeers(id))).toEqual([4, 4, 4, 4, 4, 5]);
+});
+
+test('a command at 96 kbit/s and 100 ms each way has the state within 3 s', async () => {
+  const town = await new QuietDistrict(6, { hasKeys: true }).rest();
+  town.network.limit('laptop', { kbitPerS: 96, bufferBytes: 64_000 });
+  for (const id of town.ids) {
+    town.network.delay('laptop', id, 100);
+    town.network.delay(id, 'laptop', 100);
+  }
+  // The hellos, which are not simulated, bring the grants.
+  const grants = town.ids.map((id) => town.root.grant(id, { role: 'board' }));
+  const laptop = town.root.grant('laptop', { role: 'person' });
+  town.keyrings.get('n1')?.registry.add([laptop]);
+  await town.advance(1_000);
+  town.received = [];
+  const { node } = await town.start('laptop', { isObserver: true, role: 'person' });
+  town.keyrings.get('laptop')?.registry.add(grants);
+  const hasState = () => node.getSnapshot('replica')?.context.state.members.length === 6;
+  let elapsedMs = 0;
+  for (; !hasState() && elapsedMs < 10_000; elapsedMs += 100) await town.advance(100);
+  expect(elapsedMs).toBeLessThan(3_000);
+  const announcements = town.received.filter(
+    ({ to, type }) => to === 'laptop' && type === 'membership.announce',
+  );
+  expect(announcements.length).toBeLessThan(2 * 6);
 });
 
 test('every member learns within a second that a follower’s clock has been set', async () => {

@@ -76,6 +76,7 @@ const events = {
     log: { lastIndex: 1, lastTerm: 1 }, awaitsLog: true, alarms: true, forecast: true,
   },
   'membership.announce, phase member': { ...usual['membership.announce'], phase: 'member' },
+  'membership.announce, phase observer': { ...usual['membership.announce'], phase: 'observer' },
   'membership.announce, store other': { ...usual['membership.announce'], store: 'other' },
   'membership.announce, term 2': { ...usual['membership.announce'], term: 2 },
   'wire.keysChanged, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb': {
@@ -138,19 +139,58 @@ given('a node; wire.opened', `
 
 given('a node; wire.opened, isUnicast true', `
   in reporting.silent & tracking & fetching.idle
-  keys.report → stays; reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]
+  keys.report → stays
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest:
+      aaaaaaaaaaaaaaaaaaaaaa}]
   keys.report, from c → stays
-    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]
+    reported = [{host: 127.0.0.1, port: 6000, process: c 1 127.0.0.1:6000, digest:
+      aaaaaaaaaaaaaaaaaaaaaa}]
   keys.report, district other → stays
-    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest:
+      aaaaaaaaaaaaaaaaaaaaaa}]
   keys.report, digest bbbbbbbbbbbbbbbbbbbbbb → stays
-    reported = [{host: 127.0.0.1, port: 6000, digest: bbbbbbbbbbbbbbbbbbbbbb}]
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest:
+      bbbbbbbbbbbbbbbbbbbbbb}]
   keys.report, key EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE → stays
-    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest:
+      aaaaaaaaaaaaaaaaaaaaaa}]
   keys.report, claim x → stays
-    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest:
+      aaaaaaaaaaaaaaaaaaaaaa}]
   keys.report, asks false → stays
-    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest:
+      aaaaaaaaaaaaaaaaaaaaaa}]
+  membership.announce → stays
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest: ""}]
+  membership.announce, from c, leader c, store sc → stays
+    reported = [{host: 127.0.0.1, port: 6000, process: c 1 127.0.0.1:6000, digest: ""}]
+  membership.announce, district other → stays
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest: ""}]
+  membership.announce, store other → stays
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest: ""}]
+  membership.announce, phase member → stays
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest: ""}]
+  membership.announce, phase observer → stays
+  membership.announce, asks false → stays
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest: ""}]
+  membership.announce, features none → stays
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest: ""}]
+  membership.announce, no intersection → stays
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest: ""}]
+  membership.announce, leader b → stays
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest: ""}]
+  membership.announce, term 2 → stays
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest: ""}]
+  membership.announce, isRetired false → stays
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest: ""}]
+  membership.announce, log 1 0 → stays
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest: ""}]
+  membership.announce, awaitsLog false → stays
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest: ""}]
+  membership.announce, alarms false → stays
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest: ""}]
+  membership.announce, forecast false → stays
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest: ""}]
 `);
 
 given('a node; wire.keysChanged', `
@@ -243,48 +283,77 @@ given('a node; wire.opened, isUnicast true; wire.keysChanged', `
     says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000, root:
       AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA, digest: aaaaaaaaaaaaaaaaaaaaaa}, neededBy:
       [{host: 127.0.0.1, port: 6000}]}
-    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest:
+      aaaaaaaaaaaaaaaaaaaaaa}]
     reportInterval of reporting.periodic in 1537 ms
   keys.report, from c → stays
     says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000, root:
       AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA, digest: aaaaaaaaaaaaaaaaaaaaaa}, neededBy:
       [{host: 127.0.0.1, port: 6000}]}
-    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]
+    reported = [{host: 127.0.0.1, port: 6000, process: c 1 127.0.0.1:6000, digest:
+      aaaaaaaaaaaaaaaaaaaaaa}]
     reportInterval of reporting.periodic in 1537 ms
   keys.report, district other → stays
     says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000, root:
       AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA, digest: aaaaaaaaaaaaaaaaaaaaaa}, neededBy:
       [{host: 127.0.0.1, port: 6000}]}
-    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest:
+      aaaaaaaaaaaaaaaaaaaaaa}]
     reportInterval of reporting.periodic in 1537 ms
   keys.report, digest bbbbbbbbbbbbbbbbbbbbbb → fetching.busy
     says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000, root:
       AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA, digest: aaaaaaaaaaaaaaaaaaaaaa}, neededBy:
       [{host: 127.0.0.1, port: 6000}]}
     says keys.differ {host: 127.0.0.1, port: 6000}
-    reported = [{host: 127.0.0.1, port: 6000, digest: bbbbbbbbbbbbbbbbbbbbbb}]; sources =
-      [AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest:
+      bbbbbbbbbbbbbbbbbbbbbb}]; sources = [AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
     fetchPeriod of fetching.busy in 500 ms
   keys.report, key EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE → stays
     says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000, root:
       AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA, digest: aaaaaaaaaaaaaaaaaaaaaa}, neededBy:
       [{host: 127.0.0.1, port: 6000}]}
-    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest:
+      aaaaaaaaaaaaaaaaaaaaaa}]
     reportInterval of reporting.periodic in 1537 ms
   keys.report, claim x → stays
     says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000, root:
       AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA, digest: aaaaaaaaaaaaaaaaaaaaaa}, neededBy:
       [{host: 127.0.0.1, port: 6000}]}
-    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest:
+      aaaaaaaaaaaaaaaaaaaaaa}]
     reportInterval of reporting.periodic in 1537 ms
   keys.report, asks false → stays
-    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest:
+      aaaaaaaaaaaaaaaaaaaaaa}]
     reportInterval of reporting.periodic in 1537 ms
-  wait → stays
-    says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000, root:
-      AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA, digest: aaaaaaaaaaaaaaaaaaaaaa, asks: true},
-      knownTo: [], isForQuiet: true}
-    reportInterval of reporting.periodic in 1537 ms
+  membership.announce, from c, leader c, store sc → stays
+    reported = [{host: 127.0.0.1, port: 6000, process: c 1 127.0.0.1:6000, digest: ""}]
+  membership.announce, district other → stays
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest: ""}]
+  membership.announce, store other → stays
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest: ""}]
+  membership.announce, phase member → stays
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest: ""}]
+  membership.announce, asks false → stays
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest: ""}]
+  membership.announce, features none → stays
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest: ""}]
+  membership.announce, no intersection → stays
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest: ""}]
+  membership.announce, leader b → stays
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest: ""}]
+  membership.announce, term 2 → stays
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest: ""}]
+  membership.announce, isRetired false → stays
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest: ""}]
+  membership.announce, log 1 0 → stays
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest: ""}]
+  membership.announce, awaitsLog false → stays
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest: ""}]
+  membership.announce, alarms false → stays
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest: ""}]
+  membership.announce, forecast false → stays
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest: ""}]
 `);
 
 given('a node; wire.opened, isUnicast true; wire.keysChanged, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb', `
@@ -293,38 +362,39 @@ given('a node; wire.opened, isUnicast true; wire.keysChanged, status bbbbbbbbbbb
     says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000,
       digest: bbbbbbbbbbbbbbbbbbbbbb}, neededBy: [{host: 127.0.0.1, port: 6000}]}
     says keys.differ {host: 127.0.0.1, port: 6000}
-    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]; sources =
-      [AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
+    reported = [{host: 127.0.0.1, port: 6000, process: c 1 127.0.0.1:6000, digest:
+      aaaaaaaaaaaaaaaaaaaaaa}]; sources = [AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
     fetchPeriod of fetching.busy in 500 ms
   keys.report, district other → fetching.busy
     says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000,
       digest: bbbbbbbbbbbbbbbbbbbbbb}, neededBy: [{host: 127.0.0.1, port: 6000}]}
     says keys.differ {host: 127.0.0.1, port: 6000}
-    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]; sources =
-      [AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest:
+      aaaaaaaaaaaaaaaaaaaaaa}]; sources = [AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
     fetchPeriod of fetching.busy in 500 ms
   keys.report, digest bbbbbbbbbbbbbbbbbbbbbb → stays
     says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000,
       digest: bbbbbbbbbbbbbbbbbbbbbb}, neededBy: [{host: 127.0.0.1, port: 6000}]}
-    reported = [{host: 127.0.0.1, port: 6000, digest: bbbbbbbbbbbbbbbbbbbbbb}]
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest:
+      bbbbbbbbbbbbbbbbbbbbbb}]
   keys.report, key EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE → fetching.busy
     says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000,
       digest: bbbbbbbbbbbbbbbbbbbbbb}, neededBy: [{host: 127.0.0.1, port: 6000}]}
     says keys.differ {host: 127.0.0.1, port: 6000}
-    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]; sources =
-      [EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE]
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest:
+      aaaaaaaaaaaaaaaaaaaaaa}]; sources = [EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE]
     fetchPeriod of fetching.busy in 500 ms
   keys.report, claim x → fetching.busy
     says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000,
       digest: bbbbbbbbbbbbbbbbbbbbbb}, neededBy: [{host: 127.0.0.1, port: 6000}]}
     says keys.differ {host: 127.0.0.1, port: 6000}
-    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]; sources =
-      [AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest:
+      aaaaaaaaaaaaaaaaaaaaaa}]; sources = [AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
     fetchPeriod of fetching.busy in 500 ms
   keys.report, asks false → fetching.busy
     says keys.differ {host: 127.0.0.1, port: 6000}
-    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]; sources =
-      [AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest:
+      aaaaaaaaaaaaaaaaaaaaaa}]; sources = [AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
     fetchPeriod of fetching.busy in 500 ms
 `);
 
@@ -412,39 +482,40 @@ given('a node; wire.opened, isUnicast true; wire.keysChanged; wire.keysChanged, 
     says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000,
       digest: bbbbbbbbbbbbbbbbbbbbbb}, neededBy: [{host: 127.0.0.1, port: 6000}]}
     says keys.differ {host: 127.0.0.1, port: 6000}
-    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]; sources =
-      [AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
+    reported = [{host: 127.0.0.1, port: 6000, process: c 1 127.0.0.1:6000, digest:
+      aaaaaaaaaaaaaaaaaaaaaa}]; sources = [AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
     fetchPeriod of fetching.busy in 500 ms
   keys.report, district other → fetching.busy
     says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000,
       digest: bbbbbbbbbbbbbbbbbbbbbb}, neededBy: [{host: 127.0.0.1, port: 6000}]}
     says keys.differ {host: 127.0.0.1, port: 6000}
-    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]; sources =
-      [AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest:
+      aaaaaaaaaaaaaaaaaaaaaa}]; sources = [AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
     fetchPeriod of fetching.busy in 500 ms
   keys.report, digest bbbbbbbbbbbbbbbbbbbbbb → stays
     says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000,
       digest: bbbbbbbbbbbbbbbbbbbbbb}, neededBy: [{host: 127.0.0.1, port: 6000}]}
-    reported = [{host: 127.0.0.1, port: 6000, digest: bbbbbbbbbbbbbbbbbbbbbb}]
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest:
+      bbbbbbbbbbbbbbbbbbbbbb}]
     reportInterval of reporting.periodic in 1537 ms
   keys.report, key EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE → fetching.busy
     says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000,
       digest: bbbbbbbbbbbbbbbbbbbbbb}, neededBy: [{host: 127.0.0.1, port: 6000}]}
     says keys.differ {host: 127.0.0.1, port: 6000}
-    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]; sources =
-      [EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE]
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest:
+      aaaaaaaaaaaaaaaaaaaaaa}]; sources = [EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE]
     fetchPeriod of fetching.busy in 500 ms
   keys.report, claim x → fetching.busy
     says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000,
       digest: bbbbbbbbbbbbbbbbbbbbbb}, neededBy: [{host: 127.0.0.1, port: 6000}]}
     says keys.differ {host: 127.0.0.1, port: 6000}
-    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]; sources =
-      [AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest:
+      aaaaaaaaaaaaaaaaaaaaaa}]; sources = [AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
     fetchPeriod of fetching.busy in 500 ms
   keys.report, asks false → fetching.busy
     says keys.differ {host: 127.0.0.1, port: 6000}
-    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]; sources =
-      [AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest:
+      aaaaaaaaaaaaaaaaaaaaaa}]; sources = [AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
     fetchPeriod of fetching.busy in 500 ms
 `);
 
@@ -454,13 +525,15 @@ given('a node; wire.opened, isUnicast true; wire.keysChanged; keys.report, diges
     says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000, root:
       AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA, digest: aaaaaaaaaaaaaaaaaaaaaa}, neededBy:
       [{host: 127.0.0.1, port: 6000}]}
-    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]
+    reported = [{host: 127.0.0.1, port: 6000, process: c 1 127.0.0.1:6000, digest:
+      aaaaaaaaaaaaaaaaaaaaaa}]
     reportInterval of reporting.periodic in 1537 ms
   keys.report, district other → stays
     says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000, root:
       AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA, digest: aaaaaaaaaaaaaaaaaaaaaa}, neededBy:
       [{host: 127.0.0.1, port: 6000}]}
-    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest:
+      aaaaaaaaaaaaaaaaaaaaaa}]
     reportInterval of reporting.periodic in 1537 ms
   keys.report, digest bbbbbbbbbbbbbbbbbbbbbb → stays
     says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000, root:
@@ -470,18 +543,20 @@ given('a node; wire.opened, isUnicast true; wire.keysChanged; keys.report, diges
     says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000, root:
       AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA, digest: aaaaaaaaaaaaaaaaaaaaaa}, neededBy:
       [{host: 127.0.0.1, port: 6000}]}
-    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest:
+      aaaaaaaaaaaaaaaaaaaaaa}]
     reportInterval of reporting.periodic in 1537 ms
   keys.report, claim x → stays
     says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000, root:
       AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA, digest: aaaaaaaaaaaaaaaaaaaaaa}, neededBy:
       [{host: 127.0.0.1, port: 6000}]}
-    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest:
+      aaaaaaaaaaaaaaaaaaaaaa}]
     reportInterval of reporting.periodic in 1537 ms
   keys.report, asks false → stays
-    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest:
+      aaaaaaaaaaaaaaaaaaaaaa}]
     reportInterval of reporting.periodic in 1537 ms
-  membership.announce → stays; reported = []
 `);
 
 given('a node; wire.opened, isUnicast true; wire.keysChanged, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb; keys.report', `
@@ -489,13 +564,16 @@ given('a node; wire.opened, isUnicast true; wire.keysChanged, status bbbbbbbbbbb
   keys.report, from c → stays
     says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000,
       digest: bbbbbbbbbbbbbbbbbbbbbb}, neededBy: [{host: 127.0.0.1, port: 6000}]}
+    reported = [{host: 127.0.0.1, port: 6000, process: c 1 127.0.0.1:6000, digest:
+      aaaaaaaaaaaaaaaaaaaaaa}]
   keys.report, district other → stays
     says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000,
       digest: bbbbbbbbbbbbbbbbbbbbbb}, neededBy: [{host: 127.0.0.1, port: 6000}]}
   keys.report, digest bbbbbbbbbbbbbbbbbbbbbb → stays
     says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000,
       digest: bbbbbbbbbbbbbbbbbbbbbb}, neededBy: [{host: 127.0.0.1, port: 6000}]}
-    reported = [{host: 127.0.0.1, port: 6000, digest: bbbbbbbbbbbbbbbbbbbbbb}]
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest:
+      bbbbbbbbbbbbbbbbbbbbbb}]
   keys.report, key EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE → stays
     says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000,
       digest: bbbbbbbbbbbbbbbbbbbbbb}, neededBy: [{host: 127.0.0.1, port: 6000}]}
@@ -508,13 +586,25 @@ given('a node; wire.opened, isUnicast true; wire.keysChanged, status bbbbbbbbbbb
   keys.report, asks false → stays
 `);
 
+given('a node; wire.opened, isUnicast true; wire.keysChanged, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb; keys.report, from c', `
+  in reporting.silent & tracking & fetching.busy
+  keys.report, key EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE → stays
+    says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000,
+      digest: bbbbbbbbbbbbbbbbbbbbbb}, neededBy: [{host: 127.0.0.1, port: 6000}]}
+    says keys.differ {host: 127.0.0.1, port: 6000}
+    reported = [{host: 127.0.0.1, port: 6000, process: a 1 127.0.0.1:6000, digest:
+      aaaaaaaaaaaaaaaaaaaaaa}]; sources = [AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA,
+      EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE]
+`);
+
 given('a node; wire.opened, isUnicast true; wire.keysChanged, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb; keys.report, key EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE', `
   in reporting.silent & tracking & fetching.busy
   keys.report, from c → stays
     says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000,
       digest: bbbbbbbbbbbbbbbbbbbbbb}, neededBy: [{host: 127.0.0.1, port: 6000}]}
     says keys.differ {host: 127.0.0.1, port: 6000}
-    sources = [EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE,
+    reported = [{host: 127.0.0.1, port: 6000, process: c 1 127.0.0.1:6000, digest:
+      aaaaaaaaaaaaaaaaaaaaaa}]; sources = [EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE,
       AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
   keys.report, district other → stays
     says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000,
@@ -570,16 +660,6 @@ given('a node; wire.keysChanged; wire.keysChanged, status bbbbbbbbbbbbbbbbbbbbbb
     says keys.differ {host: 127.0.0.1, port: 6000}
     sources = [EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE,
       AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
-`);
-
-given('a node; wire.keysChanged, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb; keys.report; wire.opened, isUnicast true', `
-  in reporting.silent & tracking & fetching.busy
-  keys.report, key EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE → stays
-    says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000,
-      digest: bbbbbbbbbbbbbbbbbbbbbb}, neededBy: [{host: 127.0.0.1, port: 6000}]}
-    says keys.differ {host: 127.0.0.1, port: 6000}
-    reported = [{host: 127.0.0.1, port: 6000, digest: aaaaaaaaaaaaaaaaaaaaaa}]; sources =
-      [AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA, EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE]
 `);
 
 given('a node; wire.keysChanged, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb; keys.report, key EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE; wire.keysChanged', `

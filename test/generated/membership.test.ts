@@ -453,6 +453,11 @@ given('an observer', `
       term = 0; leader = null; view = []; announcementsReceived = 0; checksum = 0; mismatchSinceAt =
       null; refused = {}; departed = {}; reportedIncarnation = -1; ignoredIncarnation = -1;
       leaderSinceAt = null; peersSinceAt = 0; lastHeartbeatAt = 0
+  membership.announce → stays
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
+      127.0.0.1, port: 6000}
+    announcementsReceived = 1; early = [[a, {incarnation: 1, store: sa, host: 127.0.0.1, port: 6000,
+      group: g}]]
 `);
 
 given('a node that was superseded too often', `
@@ -587,11 +592,21 @@ given('a node; wire.opened', `
     no joinAnnounce of joining.listening
 `);
 
-given('an observer; election.elected', `
+given('an observer; membership.announce', `
   in offline
-  election.elected → stays
-  election.elected, leader a → stays; leader = a
-  election.lost, term 1 → stays; leader = null; leaderSinceAt = null
+  genesis.formed → stays
+    says membership.joined {peer: a, peerIncarnation: 1, store: sa, host: 127.0.0.1, port: 6000}
+    group = g; view = [[a, {incarnation: 1, store: sa, host: 127.0.0.1, port: 6000}]]; checksum =
+      747237607; early = []
+`);
+
+given('an observer; wire.opened', `
+  in joining.listening
+  membership.announce → stays
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
+      127.0.0.1, port: 6000}
+    announcementsReceived = 1; early = [[a, {incarnation: 1, store: sa, host: 127.0.0.1, port: 6000,
+      group: g}]]
 `);
 
 given('a node; membership.goodbye, incarnation 2; wire.opened', `
@@ -848,6 +863,17 @@ given('a node; wire.opened, no isUnicast; lamps.outlived; wait', `
 
 given('an observer; wire.opened; membership.announce, from b, incarnation 3; wait', `
   in member.settled
+  membership.announce → member.answering
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
+      127.0.0.1, port: 6000}
+    announcementsReceived = 1; early = [[a, {incarnation: 1, store: sa, host: 127.0.0.1, port: 6000,
+      group: g}]]
+    answer of member.answering in 50 ms; no announce of member.settled
+  membership.announce, asks false → stays
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
+      127.0.0.1, port: 6000}
+    announcementsReceived = 1; early = [[a, {incarnation: 1, store: sa, host: 127.0.0.1, port: 6000,
+      group: g}]]
   membership.life, known 9 → stays
 `);
 
@@ -1150,46 +1176,13 @@ given('a node; wire.opened; membership.announce, from b, incarnation 3; wait; en
     no repeat of refused.saying
 `);
 
-given('an observer; election.elected; wire.opened; membership.announce, from b, incarnation 3; wait', `
+given('an observer; membership.announce; wire.opened; membership.announce, from b, incarnation 3; wait', `
   in member.settled
-  election.elected → stays
-  election.elected, leader a → stays; leader = a
-  clock.jumped → stays; leaderSinceAt = 500
-  node.stopping → handingOver
-    handover of handingOver in 500 ms; no stable of member; no announce of member.settled
-  membership.compare → stays
-    says wire.send {to: {host: 127.0.0.1, port: 6000}, message: membership.view {part: 0, members:
-      []}}
-    says wire.send {to: {host: 127.0.0.1, port: 6000}, message: membership.view {part: 1, members:
-      []}}
-    says wire.send {to: {host: 127.0.0.1, port: 6000}, message: membership.view {part: 2, members:
-      []}}
-    says wire.send {to: {host: 127.0.0.1, port: 6000}, message: membership.view {part: 3, members:
-      []}}
-    says wire.send {to: {host: 127.0.0.1, port: 6000}, message: membership.view {part: 4, members:
-      []}}
-    says wire.send {to: {host: 127.0.0.1, port: 6000}, message: membership.view {part: 5, members:
-      []}}
-    says wire.send {to: {host: 127.0.0.1, port: 6000}, message: membership.view {part: 6, members:
-      []}}
-    says wire.send {to: {host: 127.0.0.1, port: 6000}, message: membership.view {part: 7, members:
-      []}}
-    says wire.send {to: {host: 127.0.0.1, port: 6000}, message: membership.view {part: 8, members:
-      []}}
-    says wire.send {to: {host: 127.0.0.1, port: 6000}, message: membership.view {part: 9, members:
-      []}}
-    says wire.send {to: {host: 127.0.0.1, port: 6000}, message: membership.view {part: 10, members:
-      []}}
-    says wire.send {to: {host: 127.0.0.1, port: 6000}, message: membership.view {part: 11, members:
-      []}}
-    says wire.send {to: {host: 127.0.0.1, port: 6000}, message: membership.view {part: 12, members:
-      []}}
-    says wire.send {to: {host: 127.0.0.1, port: 6000}, message: membership.view {part: 13, members:
-      []}}
-    says wire.send {to: {host: 127.0.0.1, port: 6000}, message: membership.view {part: 14, members:
-      []}}
-    says wire.send {to: {host: 127.0.0.1, port: 6000}, message: membership.view {part: 15, members:
-      []}}
+  genesis.formed → member.asking
+    says membership.joined {peer: a, peerIncarnation: 1, store: sa, host: 127.0.0.1, port: 6000}
+    group = g; view = [[a, {incarnation: 1, store: sa, host: 127.0.0.1, port: 6000}]]; checksum =
+      747237607; early = []
+    answer of member.asking in 50 ms; no announce of member.settled
 `);
 
 given('an observer; wire.opened; membership.announce, from b, incarnation 3; wait; enrolment.refused', `
@@ -1244,6 +1237,13 @@ given('a node that was superseded too often; wire.opened; membership.announce, f
     no repeat of refused.saying
 `);
 
+given('a node; membership.life; wire.opened; membership.announce, from b, incarnation 3; wait; election.elected', `
+  in outbidding
+  election.elected → stays
+  election.elected, leader a → stays; leader = a
+  election.lost, term 1 → stays; leader = null; leaderSinceAt = null
+`);
+
 given('a node; wire.opened; membership.announce, from b, incarnation 3; wait; membership.life; membership.announce', `
   in member.doubting
   membership.announce, asks false, no awaitsLog, no features, from b, n → stays
@@ -1267,58 +1267,45 @@ given('a node; wire.opened, no isUnicast; wait × 2; genesis.formed; wait', `
     listen of member.doubting in 500 ms; no announce of member.settled
 `);
 
-given('an observer; election.elected; wire.opened; membership.announce, from b, incarnation 3; wait; node.stopping', `
-  in handingOver
-  election.elected → leaving
-    says wire.send {to: *, message: membership.goodbye {district: d, why: goodbye}}
-    repeat of leaving in 50 ms; no handover of handingOver
-  election.elected, leader a → leaving
-    says wire.send {to: *, message: membership.goodbye {district: d, why: goodbye}}
-    leader = a
-    repeat of leaving in 50 ms; no handover of handingOver
-  wait → leaving
-    says wire.send {to: *, message: membership.goodbye {district: d, why: goodbye}}
-    repeat of leaving in 50 ms; no handover of handingOver
-`);
-
-given('an observer; wire.opened; membership.announce, from b, incarnation 3; wait; genesis.formed; membership.announce, incarnation 2', `
+given('an observer; membership.announce; wire.opened; membership.announce, from b, incarnation 3; wait; genesis.formed', `
   in member.asking
   membership.announce, from c, store sc → stays
     says membership.sighted {peer: c, store: sc, group: "", phase: member, isRetired: true, host:
       127.0.0.1, port: 6000}
     says membership.joined {peer: c, peerIncarnation: 1, store: sc, host: 127.0.0.1, port: 6000}
-    view = [[a, {incarnation: 2, store: sa, host: 127.0.0.1, port: 6000}], [c, {incarnation: 1,
-      store: sc, host: 127.0.0.1, port: 6000}]]; announcementsReceived = 2; checksum = 233595391
-  membership.goodbye, incarnation 2 → stays
+    view = [[a, {incarnation: 1, store: sa, host: 127.0.0.1, port: 6000}], [c, {incarnation: 1,
+      store: sc, host: 127.0.0.1, port: 6000}]]; announcementsReceived = 1; checksum = 1277643968
+  membership.announce, incarnation 2 → stays
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
+      127.0.0.1, port: 6000}
+    says membership.left {peer: a, how: restarted, reason: restarted as incarnation 2}
+    says membership.joined {peer: a, peerIncarnation: 2, store: sa, host: 127.0.0.1, port: 6000}
+    view = [[a, {incarnation: 2, store: sa, host: 127.0.0.1, port: 6000}]]; announcementsReceived =
+      1; checksum = 3998156326
+  membership.announce, store sz → stays
+    says membership.sighted {peer: a, store: sz, group: "", phase: member, isRetired: true, host:
+      127.0.0.1, port: 6000}
+    says membership.left {peer: a, how: restarted, reason: restarted as incarnation 1}
+    says membership.joined {peer: a, peerIncarnation: 1, store: sz, host: 127.0.0.1, port: 6000}
+    view = [[a, {incarnation: 1, store: sz, host: 127.0.0.1, port: 6000}]]; announcementsReceived =
+      1
+  membership.goodbye → stays
     says membership.left {peer: a, how: goodbye, reason: graceful shutdown}
-    view = []; checksum = 0; departed.a = {incarnation: 2, atMs: 500}
+    view = []; checksum = 0; departed.a = {incarnation: 1, atMs: 500}
   detector.failed → stays
     says membership.left {peer: a, how: failed, reason: a reason}
     view = []; checksum = 0
-  wait → member.settled
-    says wire.send {to: *, message: membership.announce {district: d, host: 127.0.0.1, port: 6000,
-      store: sb, phase: observer, asks: true, versions: [1, 1], contract: d09acf241316577d, term:
-      0}}
-    announcementsReceived = 0
-    announce of member.settled in 5000 ms; no answer of member.asking
 `);
 
-given('an observer; wire.opened; membership.announce, from b, incarnation 3; wait; genesis.formed; membership.announce, store sz', `
+given('an observer; membership.announce, store sz; wire.opened; membership.announce, from b, incarnation 3; wait; genesis.formed', `
   in member.asking
-  membership.announce → stays
-    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
-      127.0.0.1, port: 6000}
-    says membership.left {peer: a, how: restarted, reason: restarted as incarnation 1}
-    says membership.joined {peer: a, peerIncarnation: 1, store: sa, host: 127.0.0.1, port: 6000}
-    view = [[a, {incarnation: 1, store: sa, host: 127.0.0.1, port: 6000}]]; announcementsReceived =
-      2
   membership.announce, isRetired false → stays
     says membership.sighted {peer: a, store: sa, group: "", phase: member, host: 127.0.0.1, port:
       6000}
     says membership.left {peer: a, how: restarted, reason: restarted as incarnation 1}
     says membership.joined {peer: a, peerIncarnation: 1, store: sa, host: 127.0.0.1, port: 6000}
     view = [[a, {incarnation: 1, store: sa, host: 127.0.0.1, port: 6000}]]; announcementsReceived =
-      2
+      1
 `);
 
 given('a node; wire.opened, no isUnicast; wait × 2; genesis.formed; wait; membership.announce, asks false, no awaitsLog, no features, no isReti', `
@@ -1365,6 +1352,12 @@ given('a node; wire.opened, no isUnicast; wait × 2; genesis.formed; wait; membe
   election.elected, leader a → stays; term = 1; leader = a; leaderSinceAt = 550
 `);
 
+given('a node; wire.opened, no isUnicast; wait × 2; genesis.formed; wait; election.elected', `
+  in member.settled
+  node.stopping → handingOver
+    handover of handingOver in 500 ms; no stable of member; no announce of member.settled
+`);
+
 given('a node; wire.opened, no isUnicast; wait × 2; genesis.formed; wait; membership.announce, asks false, no awaitsLog, no features, from n0,', `
   in member.settled
   membership.announce, asks false, no awaitsLog, no features, from n1, → stays
@@ -1399,22 +1392,31 @@ given('a node; wire.opened, no isUnicast; wait × 2; genesis.formed; wait; lamps
       1; checksum = 747237607; peersSinceAt = 550
 `);
 
-given('an observer; election.elected; wire.opened; membership.announce, from b, incarnation 3; wait; node.stopping; election.lost, term 1', `
-  in handingOver
-  election.elected → leaving
-    says wire.send {to: *, message: membership.goodbye {district: d, why: goodbye}}
-    leader = b; leaderSinceAt = 500
-    repeat of leaving in 50 ms; no handover of handingOver
-`);
-
 given('a node; wire.opened, no isUnicast; wait × 2; genesis.formed; wait; membership.announce, asks false, no awaitsLog, no features, no isReti; election.elected, leader a', `
   in member.settled
+  election.elected → stays; leader = b
+  election.elected, leader a → stays
   membership.view, part 1 → stays; says membership.doubted {peer: a}
   membership.view, part 8 → member.answering
     answer of member.answering in 50 ms; no announce of member.settled
   detector.beat, term 1, view 1 → stays; mismatchSinceAt = 550
   detector.obituary → member.answering
     answer of member.answering in 50 ms; no announce of member.settled
+`);
+
+given('a node; wire.opened, no isUnicast; wait × 2; genesis.formed; wait; election.elected; node.stopping', `
+  in handingOver
+  election.elected → leaving
+    says wire.send {to: *, message: membership.goodbye {district: d, why: goodbye}}
+    repeat of leaving in 50 ms; no handover of handingOver
+  election.elected, leader a → leaving
+    says wire.send {to: *, message: membership.goodbye {district: d, why: goodbye}}
+    leader = a
+    repeat of leaving in 50 ms; no handover of handingOver
+  genesis.formed → stays
+  wait → leaving
+    says wire.send {to: *, message: membership.goodbye {district: d, why: goodbye}}
+    repeat of leaving in 50 ms; no handover of handingOver
 `);
 
 given('a node; wire.opened, no isUnicast; wait × 2; genesis.formed; wait; stall 60000; wait', `

@@ -91,7 +91,7 @@ given('a node', `
     spawns 29.node.running from mode
     spawns 30.node.running from phases with 962 characters, digest 2ba1234f16fdf353
     spawns 31.node.running from witness with 435 characters, digest c188ef3cac11668c
-    spawns 32.node.running from keys with {id: b, district: d}
+    spawns 32.node.running from keys with {id: b, district: d, isObserver: false}
     spawns 33.node.running from sensors with 1680 characters, digest 5b87daf11efc9940
     spawns 34.node.running from wire with 1680 characters, digest 5b87daf11efc9940
   node.failed → failSafe

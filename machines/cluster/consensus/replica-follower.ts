@@ -179,8 +179,12 @@ export const handleLeaderHeartbeat = (
   return { next: requested.next, emits: [...committed.emits, ...requested.emits] };
 };
 
+/** Without its history, the state of a small district fits one longer chunk, which saves a round trip. */
+const selectFirstChunkChars = ({ omitsHistory }: Replica): number | undefined =>
+  omitsHistory ? 2 * CATCH_UP_CHARS : undefined;
+
 /** Requests the next snapshot chunk, starting at the end of the data received so far. */
-export const fetchSnapshot = (replica: Replica, chars?: number): Step => {
+export const fetchSnapshot = (replica: Replica, chars = selectFirstChunkChars(replica)): Step => {
   if (replica.leader === null || replica.leader === replica.id) return unchanged(replica);
   const { index, text } = replica.fetched;
   return {

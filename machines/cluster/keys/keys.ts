@@ -9,7 +9,7 @@
  *
  * With seed peers, even that report costs a copy for each peer. Records are never removed, so a
  * process that has reported the same digest needs no repetition. A report is therefore repeated only
- * to the others, which respond, and a district at rest sends none. A longer interval would instead
+ * to the others that have announced themselves, which respond, and a district at rest sends none. A longer interval would instead
  * delay a revocation after an outage. A process that is not quiet hears no equal report, and so
  * reports in every interval.
  */
@@ -31,6 +31,7 @@ const REPORTS_MAX = 512;
 export interface KeysInput {
   readonly id: string;
   readonly district: string;
+  readonly isObserver?: boolean;
 }
 
 interface Address {
@@ -41,8 +42,8 @@ interface Address {
 export interface Context extends KeysInput {
   readonly address: Address | null;
   readonly isUnicast: boolean;
-  /** With seed peers: the digest that the process at each address has last reported. */
-  readonly reported: readonly (Address & { readonly digest: string })[];
+  /** With seed peers: the digest that the process at each address has last reported, if any. */
+  readonly reported: readonly (Address & { readonly process: string; readonly digest: string })[];
   /** Null in a district without keys. */
   readonly status: KeyStatus | null;
   /** The digest of the records that the lamp driver has stored, if it has reported one. */
@@ -59,6 +60,16 @@ const sourceOf = ({ key, from }: InboundMessageOf<'keys.report'>): string => key
 
 const withoutAddress = ({ reported }: Context, { host, port }: Address) =>
   reported.filter((one) => one.host !== host || one.port !== port);
+
+type Sender = InboundMessageOf<'keys.report' | 'membership.announce'>;
+
+const processOf = ({ from, incarnation, host, port }: Sender): string =>
+  `${from} ${incarnation} ${host}:${port}`;
+
+const withReport = (context: Context, sender: Sender, digest: string) => [
+  ...withoutAddress(context, sender).slice(1 - REPORTS_MAX),
+  { host: sender.host, port: sender.port, process: processOf(sender), digest },
+];
 
 const buildReport = ({ district, address, status, driver }: Context) => {
   if (!address || !status) return undefined;
@@ -90,10 +101,6 @@ export const keysMachine = setup({
   guards: {
     hasRoot: ({ context }) => context.status?.root !== undefined,
     isUnicast: ({ context }) => context.isUnicast,
-    isFromNewProcess: ({ event }) => {
-      assertEvent(event, 'membership.announce');
-      return event.asks;
-    },
     isEqualReport: ({ context, event }) => {
       assertEvent(event, 'keys.report');
       return event.digest === context.status?.digest;
@@ -128,29 +135,34 @@ export const keysMachine = setup({
     repeatReport: enqueueActions(({ context, enqueue }) => {
       const report = buildReport(context);
       if (!report) return;
-      const { isUnicast, reported, status } = context;
-      const knownTo = reported
-        .filter(({ digest }) => digest === status?.digest)
-        .map(({ host, port }) => ({ host, port }));
-      const request = isUnicast && {
-        message: { ...report, asks: true },
-        knownTo,
-        isForQuiet: true,
-      };
-      enqueue.emit({ type: 'wire.send', to: ALL, message: report, ...request });
+      const { isUnicast, isObserver, reported, status } = context;
+      if (!isUnicast) return enqueue.emit({ type: 'wire.send', to: ALL, message: report });
+      const differing = reported.filter(({ digest }) => digest !== status?.digest);
+      if (differing.length === 0) return;
+      // The nodes agree among themselves, so an observer asks one at a time.
+      const asked = isObserver ? differing.slice(0, 1) : differing;
+      enqueue.assign({ reported: [...reported.filter((one) => !asked.includes(one)), ...asked] });
+      const neededBy = asked.map(({ host, port }) => ({ host, port }));
+      const message = { ...report, asks: true };
+      enqueue.emit({ type: 'wire.send', to: ALL, message, neededBy, isForQuiet: true });
     }),
     handleReport: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'keys.report');
       const { host, port, digest, asks } = event;
-      const others = withoutAddress(context, event).slice(1 - REPORTS_MAX);
-      enqueue.assign({ reported: [...others, { host, port, digest }] });
+      enqueue.assign({ reported: withReport(context, event, digest) });
       const message = asks && buildReport(context);
       if (message)
         enqueue.emit({ type: 'wire.send', to: ALL, message, neededBy: [{ host, port }] });
     }),
-    forgetReport: assign(({ context, event }) => {
+    recordProcess: assign(({ context, event }) => {
       assertEvent(event, 'membership.announce');
-      return { reported: withoutAddress(context, event) };
+      const isKnown = context.reported.some(({ process }) => process === processOf(event));
+      if (isKnown) return {};
+      // A new observer reports by itself. Most are commands, whose link may be narrow.
+      const isNewObserver = event.asks && event.phase === 'observer';
+      return {
+        reported: isNewObserver ? withoutAddress(context, event) : withReport(context, event, ''),
+      };
     }),
     recordSource: assign(({ context, event }) => {
       assertEvent(event, 'keys.report');
@@ -234,9 +246,9 @@ export const keysMachine = setup({
           actions: 'handleReport',
         },
         'membership.announce': {
-          description: 'The process at this address may be another one now.',
-          guard: 'isFromNewProcess',
-          actions: 'forgetReport',
+          description: 'Records a process that may need a report.',
+          guard: 'isUnicast',
+          actions: 'recordProcess',
         },
       },
     },

@@ -39,7 +39,12 @@ import {
   type Step,
   sizeOf,
 } from './membership-state.ts';
-import { compareContracts, handleAnnouncement, removePeer } from './membership-view.ts';
+import {
+  compareContracts,
+  handleAnnouncement,
+  recordCluster,
+  removePeer,
+} from './membership-view.ts';
 import { recordReportedIncarnation } from './superseded-incarnations.ts';
 
 /** Target number of announcements per `announceMs` interval, summed over all existing members. */
@@ -202,6 +207,10 @@ export const membershipSetup = setup({
     handleAnnouncement: membershipAction((context, event) => {
       assertEvent(event, 'membership.announce');
       return handleAnnouncement(context, event);
+    }),
+    recordCluster: membershipAction((context, event) => {
+      assertEvent(event, 'genesis.formed');
+      return recordCluster(context, event);
     }),
     compareView: membershipAction((context, event) => {
       assertEvent(event, 'detector.beat');

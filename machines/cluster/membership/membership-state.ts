@@ -52,6 +52,8 @@ export interface Context extends Omit<MembershipInput, 'filed' | 'agreed'> {
   readonly term: number;
   readonly leader: string | null;
   readonly view: Pairs<Peer>;
+  /** The members that an observer has heard before it had a cluster, each with its own cluster. */
+  readonly early?: Pairs<Peer & { readonly group: string }>;
   /** Number of announcements received since this node last sent one. */
   readonly announcementsReceived: number;
   /** Checksum of the node ids and incarnations in the membership view. */

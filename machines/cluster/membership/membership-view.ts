@@ -96,14 +96,32 @@ const admit = (context: Context, event: Announce): Step => {
     port,
   };
   const isPeer = context.group !== '' && group === context.group && phase === 'member';
-  if (!isPeer) return { emits: [sighted] };
   const entry = { incarnation, store, host, port, ...(isQuiet(event) && { isQuiet: true }) };
+  const { early = [] } = context;
+  const isEarly = context.isObserver && context.group === '' && group !== '' && phase === 'member';
+  if (isEarly && early.length < VIEW_MAX)
+    return { changes: { early: withPair(early, peer, { ...entry, group }) }, emits: [sighted] };
+  if (!isPeer) return { emits: [sighted] };
   const { changed, outputs } = addToView(context, peer, entry);
   const isFirst = context.view.length === 0;
   return {
     changes: { ...changed, ...(isFirst && { peersSinceAt: event.at }) },
     emits: [sighted, ...outputs],
   };
+};
+
+/** Records the cluster. An observer adds the members that it has heard, and so need not hear them again. */
+export const recordCluster = (context: Context, { group }: FactOf<'genesis.formed'>): Step => {
+  if (!context.early) return { changes: { group } };
+  let changed: ViewState = context;
+  const emits: Emitted[] = [];
+  for (const [peer, { group: theirs, ...entry }] of context.early) {
+    if (theirs !== group) continue;
+    const update = addToView(changed, peer, entry);
+    changed = update.changed;
+    emits.push(...update.outputs);
+  }
+  return { changes: { group, view: changed.view, checksum: changed.checksum, early: [] }, emits };
 };
 
 /** Reports how the configuration of an incompatible peer differs. */

@@ -112,7 +112,7 @@ export const membershipMachine = membershipSetup.createMachine({
     },
     'genesis.formed': {
       description: 'Records the cluster name.',
-      actions: assign({ group: ({ event }) => event.group }),
+      actions: 'recordCluster',
     },
   },
   states: {
@@ -245,7 +245,7 @@ export const membershipMachine = membershipSetup.createMachine({
         'genesis.formed': {
           description: 'The node has joined a cluster.',
           target: '.asking',
-          actions: assign({ group: ({ event }) => event.group }),
+          actions: 'recordCluster',
         },
         'enrolment.refused': {
           description: "The leader has rejected this node's registration.",

@@ -140,6 +140,11 @@ export const membership: EventDomain = {
       receive({ type: 'election.elected', leader: 'a', term: 1 }),
       declaredFailed,
     ],
+    [
+      ...becomesMember,
+      receive({ type: 'election.elected', leader: 'b', term: 1 }),
+      receive({ type: 'node.stopping' }),
+    ],
     [...becomesMember, ...manyPeers],
     [...becomesMember, stall(INCARNATION_STABLE_MS), wait],
     [...becomesMember, receive({ type: 'lamps.outlived', by: 3 })],
