@@ -57,12 +57,17 @@ export class RecordJoiner {
   }
 }
 
-/** Yields the records of a text in batches, so that they are never all in memory. */
-export function* readRecords(text: string, createError: CreateLineError): Generator<CsvRecord[]> {
+/** Yields the records of a text or of its chunks in batches, so that they are never all in memory. */
+export function* readRecords(
+  text: string | Iterable<string>,
+  createError: CreateLineError,
+): Generator<CsvRecord[]> {
   const lines = new LineSplitter(ROW_LENGTH_MAX, createError);
   const records = new RecordJoiner(createError);
-  for (let at = 0; at < text.length; at += ROW_LENGTH_MAX)
-    yield records.write(lines.write(text.slice(at, at + ROW_LENGTH_MAX)));
+  for (const chunk of typeof text === 'string' ? [text] : text) {
+    for (let at = 0; at < chunk.length; at += ROW_LENGTH_MAX)
+      yield records.write(lines.write(chunk.slice(at, at + ROW_LENGTH_MAX)));
+  }
   yield records.write(lines.end());
   records.end();
 }

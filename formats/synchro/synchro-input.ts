@@ -25,7 +25,7 @@ import { listSignals, type SignalNodes, selectControllers } from './utdf/signal-
 import { readTables, SynchroError, type Tables } from './utdf/tables.ts';
 import { findUnreadColumns, UNREAD_COLUMNS } from './utdf/unread-columns.ts';
 import { findUnusedTraffic } from './utdf/unused-traffic.ts';
-import { readUtdfText } from './utdf/utdf-text.ts';
+import { readUtdfChunks, readUtdfText } from './utdf/utdf-text.ts';
 
 export interface SynchroInputOptions extends CountChoice {
   readonly street?: readonly string[] | undefined;
@@ -174,7 +174,7 @@ export const readSynchroInput = async (
   const nodes = input.controllers.flatMap((one) => (input.ids.includes(one.id) ? one.nodes : []));
   const files: VolumeFile[] = [];
   for (const name of counts) {
-    const parse = async () => parseVolumeFile(await readUtdfText(name), nodes, name);
+    const parse = async () => parseVolumeFile(await readUtdfChunks(name), nodes, name);
     files.push(await withImportErrors(name, [SynchroError], parse));
   }
   warnings.unshift(...files.flatMap((one) => one.warnings));

@@ -13,10 +13,14 @@ export interface CountStart {
   readonly minute: number;
 }
 
+/** The vehicles of each counted movement, keyed by column, such as `nbl`. A map is one. */
+export interface Counts {
+  forEach(visit: (count: number, key: string) => void): void;
+}
+
 export interface CountRow extends CountStart {
   readonly line: number;
-  /** The vehicles of each counted movement, keyed by column, such as `nbl`. */
-  readonly counts: ReadonlyMap<string, number>;
+  readonly counts: Counts;
 }
 
 /** The count of a movement whose cell is empty. */
@@ -37,13 +41,16 @@ class Dictionary<Value> {
 /** The positions within a row. The counts of its movements follow. */
 const FIELD = { line: 0, node: 1, date: 2, minute: 3, movements: 4, counts: 5 };
 
+/** The integers are stored in blocks of this length, so that growing copies none. */
+const BLOCK_LENGTH = 2 ** 16;
+
 export class CountRows {
   readonly #nodes = new Dictionary<string>();
   readonly #dates = new Dictionary<string>();
   readonly #movements = new Dictionary<readonly string[]>();
   /** The positions of each node's rows. */
   readonly #positions = new Map<string, number[]>();
-  #cells = new Int32Array(1024);
+  readonly #blocks: Int32Array[] = [];
   #length = 0;
 
   /** In the order of the file, like `dates`. */
@@ -61,20 +68,11 @@ export class CountRows {
     movements: readonly string[],
     counts: readonly number[],
   ): void {
-    const at = this.#length;
-    this.#length += FIELD.counts + counts.length;
-    if (this.#length > this.#cells.length) {
-      const cells = new Int32Array(2 * this.#length);
-      cells.set(this.#cells);
-      this.#cells = cells;
-    }
-    this.#cells[at + FIELD.line] = row.line;
-    this.#cells[at + FIELD.node] = this.#nodes.indexOf(row.node);
-    this.#cells[at + FIELD.date] = this.#dates.indexOf(row.date);
-    this.#cells[at + FIELD.minute] = row.minute;
-    this.#cells[at + FIELD.movements] = this.#movements.indexOf(movements);
-    this.#cells.set(counts, at + FIELD.counts);
-    appendTo(this.#positions, row.node, at);
+    appendTo(this.#positions, row.node, this.#length);
+    const [node, date] = [this.#nodes.indexOf(row.node), this.#dates.indexOf(row.date)];
+    for (const value of [row.line, node, date, row.minute, this.#movements.indexOf(movements)])
+      this.#append(value);
+    for (const count of counts) this.#append(count);
   }
 
   /** Yields the start of every row, in the order of the file. */
@@ -87,22 +85,33 @@ export class CountRows {
     return (this.#positions.get(node) ?? []).map((at) => this.#readStart(at));
   }
 
-  /** Unpacks the rows of a node on the chosen dates. */
+  /** Returns the rows of a node on the chosen dates. Their counts stay packed. */
   listRows(node: string, isChosen: (date: string) => boolean): CountRow[] {
     return (this.#positions.get(node) ?? []).flatMap((at) => {
       const { date, minute } = this.#readStart(at);
       if (!isChosen(date)) return [];
-      const counts = new Map<string, number>();
-      this.#readMovements(at).forEach((key, k) => {
-        const count = this.#read(at + FIELD.counts + k);
-        if (count !== NOT_COUNTED) counts.set(key, count);
-      });
+      const counts: Counts = { forEach: (visit) => this.#visitCounts(at, visit) };
       return { line: this.#read(at + FIELD.line), node, date, minute, counts };
     });
   }
 
+  #append(value: number): void {
+    const index = Math.floor(this.#length / BLOCK_LENGTH);
+    const block = this.#blocks[index] ?? new Int32Array(BLOCK_LENGTH);
+    this.#blocks[index] = block;
+    block[this.#length % BLOCK_LENGTH] = value;
+    this.#length += 1;
+  }
+
   #read(at: number): number {
-    return this.#cells[at] ?? 0;
+    return this.#blocks[Math.floor(at / BLOCK_LENGTH)]?.[at % BLOCK_LENGTH] ?? 0;
+  }
+
+  #visitCounts(at: number, visit: (count: number, key: string) => void): void {
+    this.#readMovements(at).forEach((key, k) => {
+      const count = this.#read(at + FIELD.counts + k);
+      if (count !== NOT_COUNTED) visit(count, key);
+    });
   }
 
   #readMovements(at: number): readonly string[] {

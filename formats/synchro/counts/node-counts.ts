@@ -6,7 +6,13 @@ import { appendTo } from '../../../protocol/collections.ts';
 import type { Warn } from '../utdf/cells.ts';
 import type { HourTotal } from './busiest-hour.ts';
 import { type CountDay, type DateReader, namesWeekdays } from './count-dates.ts';
-import { averageDays, type CountedHour, listCountedHours } from './counted-hours.ts';
+import {
+  addCounts,
+  averageDays,
+  type CountedHour,
+  type DayHour,
+  listCountedHours,
+} from './counted-hours.ts';
 import { omitRecounted, selectTypicalHours } from './typical-hours.ts';
 import type { VolumeFile } from './volume-file.ts';
 
@@ -39,7 +45,7 @@ const listIntervals = (node: string, { files, readDate, chosen }: Selection) =>
   );
 
 /** A date that the user names is used even if its node was counted again later. */
-const selectHours = (hours: readonly CountedHour[], days: readonly string[] | undefined) => {
+const selectHours = (hours: readonly DayHour[], days: readonly string[] | undefined) => {
   if (!days) return selectTypicalHours(hours);
   return days.every(namesWeekdays) ? omitRecounted(hours) : hours;
 };
@@ -49,7 +55,7 @@ const keepMeans = (means: readonly CountedHour[]): Pick<NodeCounts, 'candidates'
   expand: (candidate) => means.find((mean) => mean === candidate),
 });
 
-const toTotals = (hours: readonly CountedHour[]): HourTotal[] => {
+const toTotals = (hours: readonly DayHour[]): HourTotal[] => {
   // The hours of one day share its list.
   const lists = new Map(hours.map(({ days }) => [days[0], days]));
   return hours.map(({ node, minute, total, days }) => {
@@ -60,10 +66,11 @@ const toTotals = (hours: readonly CountedHour[]): HourTotal[] => {
 /** The counts of the one hour that is chosen are added up again. */
 const keepTotals = (candidates: readonly HourTotal[], selection: Selection) => ({
   candidates,
-  expand: ({ node, minute, days }: HourTotal) =>
-    listCountedHours(listIntervals(node, { ...selection, chosen: new Set(days) }), () => {}).find(
-      (hour) => hour.minute === minute,
-    ),
+  expand: ({ node, minute, days }: HourTotal) => {
+    const intervals = listIntervals(node, { ...selection, chosen: new Set(days) });
+    const hour = listCountedHours(intervals, () => {}).find((one) => one.minute === minute);
+    return hour && { ...hour, counts: addCounts(hour.parts) };
+  },
 });
 
 export const readNodeCounts = (node: string, selection: Selection, warn: Warn): NodeCounts => {

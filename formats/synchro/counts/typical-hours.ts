@@ -1,14 +1,14 @@
 /** Selects the counted hours that describe the traffic of a normal working day today. */
 import { groupBy } from '../../../protocol/collections.ts';
 import { DAY_MS } from './count-dates.ts';
-import type { CountedHour } from './counted-hours.ts';
+import type { DayHour } from './counted-hours.ts';
 
 /** Days that are this far apart, with no counted day between them, belong to different counts. */
 const RECOUNT_GAP_MS = 7 * DAY_MS;
 const WEEKEND = ['Saturday', 'Sunday'];
 const BESIDE_WEEKEND = ['Monday', 'Friday'];
 
-type Hours = readonly CountedHour[];
+type Hours = readonly DayHour[];
 
 const selectByNode = (hours: Hours, select: (own: Hours) => Hours): Hours =>
   [...groupBy(hours, ({ node }) => node).values()].flatMap(select);
@@ -21,7 +21,7 @@ const avoidWeekdays = (hours: Hours, weekdays: readonly string[]): Hours =>
   });
 
 /** Returns NaN for a day without a date, which therefore neither replaces nor is replaced. */
-const parseDayMs = ({ days: [day] }: CountedHour): number => Date.parse(day?.iso ?? '');
+const parseDayMs = ({ days: [day] }: DayHour): number => Date.parse(day?.iso ?? '');
 
 /**
  * Omits each hour that overlaps a later count of its node. For example, a recount of the morning

@@ -70,7 +70,7 @@ export const isVolumeFile = (head: string): boolean =>
   (head.match(/^.*date.*$/gim) ?? []).some(parseHeader);
 
 /** Yields the fields of each record below a header, and the title above the first header. */
-function* readRows(text: string) {
+function* readRows(text: string | Iterable<string>) {
   let header: Header | undefined;
   let title = '';
   let hasHeader = false;
@@ -130,7 +130,7 @@ const parseRow = (fields: readonly string[], { separator, indexes, movements }: 
  * row of any other node is only reported.
  */
 export const parseVolumeFile = (
-  text: string,
+  text: string | Iterable<string>,
   nodes?: readonly string[],
   name = 'the volume file',
 ): VolumeFile => {

@@ -13,15 +13,22 @@ export const UTDF_LINES_MAX = 3_000_000;
 const REMEDY = 'check that this is the right file, or export fewer signals or days';
 
 export interface UtdfText {
-  readonly text: string;
+  /** Can be read once. Only the bytes are held, which do not enlarge the JavaScript heap. */
+  readonly chunks: Iterable<string>;
   readonly encoding: string;
+}
+
+function* decodeChunks(content: Uint8Array[], encoding: string): Generator<string> {
+  const decoder = new TextDecoder(encoding);
+  for (let bytes = content.shift(); bytes; bytes = content.shift())
+    yield decoder.decode(bytes, { stream: true });
 }
 
 /** Throws `SynchroError` as soon as the file exceeds a limit, or cannot be decoded. */
 export const decodeUtdf = async (chunks: AsyncIterable<Uint8Array>): Promise<UtdfText> => {
   const decoder = createCsvDecoder();
   const splitter = new LineSplitter(ROW_LENGTH_MAX, createLineError);
-  let text = '';
+  const content: Uint8Array[] = [];
   let byteLength = 0;
   try {
     for await (const bytes of chunks) {
@@ -31,17 +38,20 @@ export const decodeUtdf = async (chunks: AsyncIterable<Uint8Array>): Promise<Utd
           `the file exceeds the limit of ${UTDF_BYTES_MAX / MEGABYTE} MB; ${REMEDY}`,
         );
       }
-      const chunk = decoder.write(bytes);
-      const { first, lines } = splitter.write(chunk);
+      const { first, lines } = splitter.write(decoder.write(bytes));
       if (first + lines.length - 1 > UTDF_LINES_MAX) {
         throw new SynchroError(
           `the file exceeds the limit of ${UTDF_LINES_MAX.toLocaleString('en')} lines; ${REMEDY}`,
         );
       }
-      text += chunk;
+      content.push(bytes);
     }
-    return { text: text + decoder.end(), encoding: decoder.encoding };
+    decoder.end();
+    return { chunks: decodeChunks(content, decoder.encoding), encoding: decoder.encoding };
   } catch (error) {
     throw error instanceof EncodingError ? new SynchroError(error.message) : error;
   }
 };
+
+export const decodeUtdfText = async (chunks: AsyncIterable<Uint8Array>): Promise<string> =>
+  [...(await decodeUtdf(chunks)).chunks].join('');

@@ -1,7 +1,10 @@
 /** Reads the text of a UTDF file or a volume file, which may be compressed. */
 import { streamBytes } from '../../../runtime/files/text-stream.ts';
-import { decodeUtdf } from './utdf-decoding.ts';
+import { decodeUtdf, decodeUtdfText } from './utdf-decoding.ts';
 
 /** Throws `SynchroError` if the file exceeds a limit or cannot be decoded. */
-export const readUtdfText = async (file: string): Promise<string> =>
-  (await decodeUtdf(streamBytes(file))).text;
+export const readUtdfText = (file: string): Promise<string> => decodeUtdfText(streamBytes(file));
+
+/** Like `readUtdfText`, for a reader that needs only one chunk at a time. */
+export const readUtdfChunks = async (file: string): Promise<Iterable<string>> =>
+  (await decodeUtdf(streamBytes(file))).chunks;

@@ -9,14 +9,14 @@ import { formatCsv } from '../../../formats/csv/csv-text.ts';
 import { readRecords, splitRecord, splitRecords } from '../../../formats/csv/records.ts';
 import { createCellEditor } from '../../../formats/synchro/cell-editor.ts';
 import { createLineError, readTables } from '../../../formats/synchro/utdf/tables.ts';
-import { decodeUtdf } from '../../../formats/synchro/utdf/utdf-decoding.ts';
+import { decodeUtdf, decodeUtdfText } from '../../../formats/synchro/utdf/utdf-decoding.ts';
 import { encodeLike } from '../../../formats/synchro/utdf/utdf-encoding.ts';
 
 const EXAMPLE = readFileSync('examples/corridor/UTDF.csv', 'utf8');
 const folder = mkdtempSync(join(tmpdir(), 'greenwave-csv-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const decode = async (...chunks: Uint8Array[]) => (await decodeUtdf(Readable.from(chunks))).text;
+const decode = (...chunks: Uint8Array[]) => decodeUtdfText(Readable.from(chunks));
 
 test.each([
   ['Peña Avenue', 'windows-1252', false],

@@ -12,7 +12,7 @@ import { NetworkError, readSumoNetwork } from '../../../formats/sumo/network/sum
 import { importFileTables } from '../../../formats/synchro/import/import-utdf.ts';
 import { listTimingPlans } from '../../../formats/synchro/import/timing-plans.ts';
 import { readTables, SynchroError } from '../../../formats/synchro/utdf/tables.ts';
-import { decodeUtdf } from '../../../formats/synchro/utdf/utdf-decoding.ts';
+import { decodeUtdfText } from '../../../formats/synchro/utdf/utdf-decoding.ts';
 import { formatProblemPath, type Problem } from '../../../protocol/assert.ts';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
 import { JSON_BYTES_MAX } from '../../../protocol/district/file-limits.ts';
@@ -111,8 +111,7 @@ const importSumoFile = (file: File): Promise<Draft> =>
 
 /** Each of `planFiles` adds its timing plans to the streets of `file`. */
 const importSynchroFiles = async (file: File, planFiles: readonly File[]): Promise<Draft> => {
-  const readText = async (one: File) =>
-    (await decodeUtdf(streamFileBytes(one, SYNCHRO_BYTES_MAX))).text;
+  const readText = (one: File) => decodeUtdfText(streamFileBytes(one, SYNCHRO_BYTES_MAX));
   const read = (one: File) => withFileName(one, async () => readTables(await readText(one)));
   const name = toDistrictName(file.name);
   const tables = await read(file);
