@@ -32,8 +32,9 @@ const stringify = (value: unknown, style: Style): string => {
     return `[${items.map((item) => stringify(item, style)).join(', ')}]`;
   }
   const { type, ...rest } = value as Readonly<Record<string, unknown>>;
-  // Without further fields, the name would read like a string.
-  const isNamed = typeof type === 'string' && !(isExact && Object.keys(rest).length === 0);
+  // Without further fields, the name would read like a string, unless it is that of a large value.
+  const isBare = isExact && Object.keys(rest).length === 0;
+  const isNamed = typeof type === 'string' && (!isBare || type.startsWith('large '));
   const [name, shown] = isNamed ? [type, rest] : ['', value];
   const fields = Object.entries(shown).flatMap(([key, field]) =>
     field === undefined && !isExact ? [] : [`${formatKey(key)}: ${stringify(field, style)}`],

@@ -5,6 +5,9 @@ export const electionFunctions = {
     "isFromStaleSide: without event.type === 'detector.beat'",
     'sendVote: never !context.pendingVote',
   ],
+  'Equivalent: no other event has a field `leader`, a sender and a term.': [
+    "isFromCurrentLeader: without event.type === 'detector.beat'",
+  ],
   'Equivalent: two voters with a recent heartbeat never have the same node id.': [
     'chooseSuccessor: < becomes <=',
   ],

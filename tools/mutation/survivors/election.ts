@@ -1,7 +1,8 @@
 /** Equivalent mutants, which behave exactly like the election machine. */
 const equivalent = {
-  'Equivalent: the next candidate transition also treats the message as coming from a leader, and has the same effect.':
-    ['isFromCurrentLeader: is always false'],
+  'Equivalent: the target is the initial state of the original target.': [
+    'follower following election.handover: #election.candidate becomes election.candidate.writing',
+  ],
   'Equivalent: this guard is always combined with another one that excludes messages from the node itself.':
     ['canGrantVote: without event.from !== context.id'],
   'Equivalent: while a vote is being persisted, a vote request of the current term is always pending. A term change exits that state.':
