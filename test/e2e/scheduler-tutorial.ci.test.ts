@@ -67,6 +67,8 @@ test('the jobs survive their leader, and the inspector shows who leads', async (
   const [, leader = ''] = /queued job9 at (.)/.exec(printed) ?? [];
   await expect.poll(() => inspected, WAIT).toContain(`"replication":{"leader":"${leader}"`);
   members.get(leader)?.kill('SIGKILL');
+  names.push('afterwards');
+  members.get(leader === 'a' ? 'b' : 'a')?.stdin.write('afterwards\n');
   await expect
     .poll(() => names.filter((name) => !printed.includes(`running ${name}`)), WAIT)
     .toEqual([]);
