@@ -93,6 +93,20 @@ describe('an event', () => {
     expect((await cluster.await(readCurrent(leader.actor))).context.items).toEqual([1]);
   });
 
+  test('that is sent again after its commit is applied once', async () => {
+    const { cluster, leader, follower, other } = await startReplicas(list);
+    for (const { host } of [leader, other]) cluster.network.cut(host, follower.host);
+    let copies = 0;
+    cluster.nodes.get(leader.id)?.watch(({ type }: { type: string }) => {
+      if (type === 'replica.forward') copies += 1;
+    });
+    const written = commit(follower.actor, add(1));
+    expect(await cluster.run(2_000, () => copies === 2)).toBe(true);
+    cluster.network.heal();
+    await cluster.await(written);
+    expect((await cluster.await(readCurrent(leader.actor))).context.items).toEqual([1]);
+  });
+
   test('whose receipt was dropped is unknown, and is not applied again', async () => {
     const { cluster, leader, follower, other } = await startReplicas(list);
     // The event reaches the leader, but its receipt does not return.
