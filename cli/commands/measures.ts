@@ -4,12 +4,12 @@
  * standard error.
  */
 
-import { setFlagsFromString } from 'node:v8';
 import { InvalidArgumentError, Option } from 'commander';
 import type { ReportActivity } from '../../protocol/activity.ts';
 import { parseDuration } from '../../protocol/time-span.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import { createPrinter } from '../../runtime/io/process-io.ts';
+import { keepHeapSmall } from '../../runtime/io/small-heap.ts';
 import {
   BIN_MINUTES,
   BIN_MINUTES_DEFAULT,
@@ -134,23 +134,12 @@ export const measuresCommand: DocumentedCommand = new DocumentedCommand('measure
       : run(logs, options),
   );
 
-/**
- * V8 flags that keep the heap small, because few events are alive at a time: objects start in the
- * young generation, and the old one is collected early. They save up to 50 MB of peak memory. Such
- * small collections are cheaper on one thread.
- */
-const V8_FLAGS = [
-  '--no-allocation-site-pretenuring',
-  '--heap-growing-percent=30',
-  '--no-parallel-scavenge',
-];
-
 const run = async (
   paths: readonly string[],
   options: Options,
   onProgress?: ReportActivity,
 ): Promise<void> => {
-  for (const flag of V8_FLAGS) setFlagsFromString(flag);
+  keepHeapSmall();
   const { measures, batches } = await computeMeasureBatches(paths, {
     measures: options.measure,
     detectorFile: options.detectors,
