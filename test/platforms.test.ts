@@ -3,6 +3,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
@@ -10,7 +11,6 @@ import { replacePrivateFilesSync } from '../cabinet/host/durable-file.ts';
 import { toEndpoint } from '../cabinet/host/local-socket.ts';
 import { readInvocation } from '../cli/options/invocation.ts';
 import { stopChild } from '../cli/up/child-process.ts';
-import { findSumo } from '../formats/sumo/io/executables.ts';
 import { WarningCollector } from '../formats/sumo/warnings.ts';
 import { completeCommands, suggestCommand } from '../protocol/suggested-command.ts';
 import {
@@ -38,10 +38,16 @@ test('on Windows, all spellings of a socket path stand for one named pipe', () =
   expect(toEndpoint('run/x2.sock')).not.toBe(pipe);
 });
 
-test('on Windows, sumo.exe is found, and the hint names the installer', () => {
+test('on Windows, sumo.exe is found, and the hint names the installer', async () => {
   const Path = temporaryFolder();
   writeFileSync(join(Path, 'sumo.exe'), '', { mode: 0o755 });
   usePlatform('win32');
+  // The package `which` reads the platform when it is loaded.
+  const require = createRequire(import.meta.url);
+  delete require.cache[require.resolve('which')];
+  vi.doMock('which', () => ({ default: require('which') }));
+  vi.resetModules();
+  const { findSumo } = await import('../formats/sumo/io/executables.ts');
   expect(findSumo('sumo', { Path })).toBe(join(Path, 'sumo.exe'));
   expect(() => findSumo('netconvert', { Path })).toThrow('run the installer');
 });

@@ -31,6 +31,8 @@ const FILES_OF_DETAILS = [
   'machines/signals/coordination/schedule-watcher.ts',
   'runtime/cluster-member/member-faults.ts',
   'runtime/host/time-zone-rules.ts',
+  // The reasons of "its district file cannot be used"
+  'runtime/files/json-text.ts',
   // The reasons of `cluster.notSent`
   'runtime/cluster-member/member-exchange.ts',
   // The reasons of "lost the leader"

@@ -1,6 +1,7 @@
 /** The report states what the runs support, and keeps names from files as text. */
 
 import { execFileSync } from 'node:child_process';
+import { decodeHTML } from 'entities';
 import { expect, test } from 'vitest';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import { readTrips } from '../../../studies/drive/results/trips.ts';
@@ -227,7 +228,7 @@ test('a shell splits the printed command into the original arguments', { tags: '
   const command = ['drive', "O'Neil & $HOME.sumocfg", '', '*', 'a\n`b`', '--seeds', '1..5'];
   const [, printed = ''] =
     /<pre>(.*)<\/pre>/s.exec(renderReport({ title: '', command, studies: [] })) ?? [];
-  const line = printed.replace(/<[^>]*>/g, '').replaceAll('&amp;', '&');
+  const line = decodeHTML(printed.replace(/<[^>]*>/g, ''));
   const output = execFileSync('sh', ['-c', `greenwave() { printf '%s|' "$@"; }; ${line}`]);
   expect(`${output}`).toBe(`${command.join('|')}|`);
 });

@@ -1,7 +1,7 @@
 /**
  * `npm run bench`: parses the options, runs the selected benchmarks and prints their results. It
- * exits with code 1 if a regression check or a job fails, or a preemption response time exceeds its upper
- * bound.
+ * exits with code 1 if a regression check or a job fails, or a preemption response time exceeds
+ * its upper bound.
  */
 
 import { Command, InvalidArgumentError } from 'commander';
