@@ -28,6 +28,8 @@ const CHALLENGE_INTERVAL_MS_MIN = 200;
 const RETRY_MS_MIN = 1_000;
 /** How long the responses to a challenge to all are awaited before further senders are challenged. */
 const FIRST_RESPONSES_MS = 500;
+/** The same with seed peers, where the responses may queue on a narrow link. */
+const UNICAST_RESPONSES_MS = 1_500;
 /** Maximum backoff interval between challenges to a sender that does not respond. */
 const CHALLENGE_INTERVAL_MS_MAX = 5_000;
 /**
@@ -169,6 +171,11 @@ export class FreshnessChallenge {
     this.#hasVerified = true;
   }
 
+  /** Challenges everybody before any message has arrived, which saves a round trip with seed peers. */
+  challengeAll(): void {
+    this.#send([], { isForAll: true, pauseMs: UNICAST_RESPONSES_MS });
+  }
+
   close(): void {
     const { clock } = this.#options;
     clock.clearTimeout(this.#challengeTimer);
@@ -179,24 +186,27 @@ export class FreshnessChallenge {
   readonly #sendChallenge = (): void => {
     this.#challengeTimer = undefined;
     if (this.#challenged.size === 0) return;
-    const { clock, nonce, send, district } = this.#options;
+    const senders = [...this.#challenged.values()];
+    this.#challenged.clear();
+    this.#send(senders, {
+      isForAll: !this.#hasVerified || senders.length > CHALLENGED_MAX,
+      // Senders that appear in the meantime will probably respond to this challenge.
+      pauseMs: this.#hasVerified ? CHALLENGE_INTERVAL_MS_MIN : FIRST_RESPONSES_MS,
+    });
+  };
+
+  #send(senders: readonly Sender[], { isForAll, pauseMs }: { isForAll: boolean; pauseMs: number }) {
+    const { clock, send, district } = this.#options;
     const nowMs = clock.now();
     for (const [issuedNonce, untilMs] of this.#outstanding)
       if (untilMs < nowMs) this.#outstanding.delete(issuedNonce);
-    const newNonce = nonce();
-    this.#outstanding.set(newNonce, nowMs + RESPONSE_TIMEOUT_MS);
-    const senders = [...this.#challenged.values()];
-    const of = senders.map(({ id }) => id);
-    this.#challenged.clear();
-    const isForAll = !this.#hasVerified || of.length > CHALLENGED_MAX;
-    // Senders that appear in the meantime will probably respond to this challenge.
-    this.#nextChallengeMs =
-      nowMs + (this.#hasVerified ? CHALLENGE_INTERVAL_MS_MIN : FIRST_RESPONSES_MS);
-    send(
-      { type: 'wire.challenge', district, nonce: newNonce, ...(!isForAll && { of }) },
-      isForAll ? {} : buildAudience(senders),
-    );
-  };
+    const nonce = this.#options.nonce();
+    this.#outstanding.set(nonce, nowMs + RESPONSE_TIMEOUT_MS);
+    this.#nextChallengeMs = nowMs + pauseMs;
+    const message = { type: 'wire.challenge' as const, district, nonce };
+    if (isForAll) send(message, {});
+    else send({ ...message, of: senders.map(({ id }) => id) }, buildAudience(senders));
+  }
 
   readonly #sendResponse = (): void => {
     const { clock, send, district, announcement, onAnnounced } = this.#options;

@@ -12,7 +12,7 @@ import { fromCallback } from 'xstate';
 import type { NodeInput } from '../../machines/node-input.ts';
 import { type decode, encode } from '../../protocol/cluster/codec.ts';
 import { isOperatorCommand } from '../../protocol/cluster/command-traits.ts';
-import type { BusEvent, InboundMessage } from '../../protocol/cluster/event.ts';
+import type { BusEvent, FactOf, InboundMessage } from '../../protocol/cluster/event.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import type {
   Authorship,
@@ -245,6 +245,7 @@ class Wire {
         const { host, port: portNumber } = port.address;
         // With seed peers, the grants have preceded the hellos.
         if (!port.isUnicast) this.#introducer?.introduce();
+        else if (this.#node.isObserver) this.#challenge?.challengeAll();
         options.deliver({
           type: 'wire.opened',
           host,
@@ -257,6 +258,7 @@ class Wire {
   }
 
   handle(event: BusEvent): void {
+    if (event.type === 'membership.sighted') this.#connectEarly(event);
     if (event.type === 'wire.send') this.#send(event);
     else if (event.type === 'genesis.formed') this.#admission.group = event.group;
     else if (event.type === 'election.advanced') this.#admission.onTermEntered(event.term);
@@ -280,6 +282,18 @@ class Wire {
     this.#introducer?.close();
     this.#unwatchRecords?.();
     void this.#port?.close();
+  }
+
+  /**
+   * An observer fetches the state over two connections, whose handshakes would follow each
+   * other. With seed peers, it and the leader therefore each open theirs when they first meet.
+   */
+  #connectEarly({ peer, phase, leader, host, port }: FactOf<'membership.sighted'>): void {
+    const { latest } = this.#announcer;
+    if (!latest || !this.#port?.isUnicast || this.#addresses.get(peer)) return;
+    const { id, isObserver } = this.#node;
+    if (isObserver ? leader === peer : phase === 'observer' && latest.leader === id)
+      this.#transmit({ to: { host, port }, message: { ...latest, asks: false } });
   }
 
   #watchRecords(): void {

@@ -8,10 +8,10 @@
  * report, so a district at rest sends one report per interval, whatever its size.
  *
  * With seed peers, even that report costs a copy for each peer. Records are never removed, so a
- * process that has reported the same digest needs no repetition. A report is therefore repeated only
- * to the others that have announced themselves, which respond, and a district at rest sends none. A longer interval would instead
- * delay a revocation after an outage. A process that is not quiet hears no equal report, and so
- * reports in every interval.
+ * process that has reported the same digest needs no repetition. A report is therefore repeated
+ * only to the others that have announced themselves, which respond, and a district at rest sends
+ * none. A longer interval would instead delay a revocation after an outage. A process that is not
+ * quiet hears no equal report, and so reports in every interval.
  */
 import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
