@@ -32,6 +32,8 @@ test('every production machine is checked', () => {
     // The machines in these folders are test models.
     .filter((folder) => !['simulation', 'xstate-tools', 'tools'].includes(folder))
     .flatMap(readFolder)
+    // This machine has no states. It only restarts the invoked actors of a user's machine.
+    .filter(({ path }) => path !== 'runtime/replicated-actor/machine-steps.ts')
     .flatMap(({ code }) => [...code.matchAll(/\bcreateMachine\(\{\s+(?:id: '(\w+)')?/g)])
     .map(([, id]) => id);
   expect([...machinesByName.keys()].sort()).toEqual(ids.sort());

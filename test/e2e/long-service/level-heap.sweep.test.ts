@@ -95,7 +95,9 @@ test('after 15,000 commands with elections, merges and key changes, every heap i
     expect.soft(growthMB, `${name}: ${series.join(', ')} MB`).toBeLessThan(limitMB);
   }
   // Only an upgrade begins the registers, and `merge` checks the outcome of its records.
+  // A district has no replicated actor.
   const seen = new Set(district.listCommittedKinds());
   const unseen = Object.keys(commandTable).filter((kind) => !seen.has(kind));
-  expect(unseen.filter((kind) => !['registers.begin', 'merge.record'].includes(kind))).toEqual([]);
+  const exempt = ['registers.begin', 'merge.record', 'actor.commit'];
+  expect(unseen.filter((kind) => !exempt.includes(kind))).toEqual([]);
 });
