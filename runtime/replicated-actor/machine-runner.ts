@@ -50,6 +50,9 @@ export interface RunnerOptions {
 const hasChildEnded = ({ type }: AnyEventObject): boolean =>
   /^xstate\.(done|error)\.actor\./.test(type);
 
+const hasChildFailed = ({ type }: AnyEventObject): boolean =>
+  type.startsWith('xstate.error.actor.');
+
 export class MachineRunner {
   readonly #options: RunnerOptions;
   #state: MachineState;
@@ -66,6 +69,8 @@ export class MachineRunner {
     this.#state = state;
     this.#effects = [...effects];
     this.#text = options.text;
+    // A deadline that passed without a leader precedes the events that have waited for one.
+    this.#armTimers(state.timers);
   }
 
   get snapshot(): AnyMachineSnapshot {
@@ -130,16 +135,25 @@ export class MachineRunner {
 
   #applyLocal(local: LocalEvent): void {
     const state = this.#state;
+    const { event } = 'timer' in local ? local.timer : local;
+    const failed = 'child' in local && hasChildFailed(event) ? local.child : undefined;
+    const report = (reason: string) =>
+      this.#options.onError(
+        `${failed ? `the invoked actor ${failed.id} failed` : `${event.type} was rejected`}: ${reason}`,
+      );
     if ('timer' in local) {
       if (!state.timers.includes(local.timer)) return;
       this.#state = withoutDeadline(state, local.timer);
     } else {
-      if (state.snapshot.children[local.child.id] !== local.child) return;
-      if (hasChildEnded(local.event)) this.#state = withEnded(state, local.child.id);
+      if (state.snapshot.children[local.child.id] !== local.child) {
+        // No `onError` of the machine can receive it, for example if a cleanup function throws.
+        if (failed) report(messageOf(event['error']));
+        return;
+      }
+      if (hasChildEnded(event)) this.#state = withEnded(state, local.child.id);
     }
-    const { event } = 'timer' in local ? local.timer : local;
     const reason = state.snapshot.status === 'active' ? this.#apply(() => event) : undefined;
-    if (reason !== undefined) this.#options.onError(`${event.type} was rejected: ${reason}`);
+    if (reason !== undefined) report(reason);
   }
 
   #applyBatches(batches: readonly Batch[]): Receipt[] {
@@ -189,17 +203,22 @@ export class MachineRunner {
       clock.clearTimeout(handle);
       this.#timers.delete(timer);
     }
-    for (const timer of timers) {
-      // A host whose clock is behind must not extend the delay.
-      if (timer.dueMs !== undefined && !this.#timers.has(timer))
-        this.#arm(timer, Math.min(timer.dueMs - wall(), timer.delayMs));
-    }
+    const nowMs = wall();
+    const added = timers.flatMap((timer) =>
+      timer.dueMs === undefined || this.#timers.has(timer)
+        ? []
+        : // A host whose clock is behind must not extend the delay.
+          { timer, leftMs: Math.min(timer.dueMs - nowMs, timer.delayMs) },
+    );
+    for (const { timer, leftMs } of added.sort((a, b) => a.leftMs - b.leftMs))
+      this.#arm(timer, leftMs);
   }
 
   #arm(timer: Timer, leftMs: number): void {
-    const onDue = () =>
-      leftMs > TIMER_MS_MAX ? this.#arm(timer, leftMs - TIMER_MS_MAX) : this.#enqueue({ timer });
-    const delayMs = Math.min(Math.max(0, leftMs), TIMER_MS_MAX);
-    this.#timers.set(timer, this.#options.clock.setTimeout(onDue, delayMs));
+    const delayMs = Math.min(leftMs, TIMER_MS_MAX);
+    const onElapsed = () => this.#arm(timer, leftMs - delayMs);
+    const isDue = leftMs <= 0;
+    this.#timers.set(timer, isDue ? undefined : this.#options.clock.setTimeout(onElapsed, delayMs));
+    if (isDue) this.#enqueue({ timer });
   }
 }

@@ -14,6 +14,7 @@ import {
   type AnyStateNode,
   type ExecutableActionObject,
   enqueueActions,
+  StateMachine,
   setup,
 } from 'xstate';
 import { messageOf } from '../../protocol/error-message.ts';
@@ -48,6 +49,24 @@ const NO_ACTIVITIES: Activities = { timers: [], invoke: {} };
 
 const isAfter = ({ id }: Timer): boolean => id?.startsWith('xstate.after.') === true;
 
+/** Returns the logic of each actor that a state invokes, if the machine has it. */
+const listLogic = ({ config, machine }: AnyStateNode): (AnyActorLogic | undefined)[] =>
+  [config.invoke ?? []]
+    .flat()
+    .map(({ src }) => (typeof src === 'string' ? machine.implementations.actors[src] : src));
+
+/** Returns the first `systemId` in a machine, or in those that it invokes. */
+const findSystemId = (root: AnyStateMachine): string | undefined => {
+  const machines = new Set([root]);
+  for (const machine of machines)
+    for (const node of listNodes(machine.root)) {
+      const named = node.invoke.find(({ systemId }) => systemId !== undefined);
+      if (named) return named.systemId;
+      for (const logic of listLogic(node)) if (logic instanceof StateMachine) machines.add(logic);
+    }
+  return undefined;
+};
+
 /** Returns the state after a timer has fired, before the machine receives its event. */
 export const withoutDeadline = (state: MachineState, fired: Timer): MachineState => ({
   ...state,
@@ -72,10 +91,10 @@ export class MachineSteps {
   /** @throws An error for the user if an invoked actor has a `systemId`. */
   constructor(machine: AnyStateMachine, scope: AnyActorScope, wall: () => number) {
     const invoked = listNodes(machine.root).flatMap((node) => node.invoke);
-    const named = invoked.find(({ systemId }) => systemId !== undefined);
-    if (named)
+    const systemId = findSystemId(machine);
+    if (systemId !== undefined)
       throw new Error(
-        `a replicated machine cannot invoke an actor with the systemId ${named.systemId}, ` +
+        `a replicated machine cannot invoke an actor with the systemId ${systemId}, ` +
           'because it exists only on the leader; remove `systemId`, and send to its `id`',
       );
     this.#machine = machine;
@@ -139,12 +158,11 @@ export class MachineSteps {
   }
 
   #listInvoked(node: AnyStateNode, { invoke }: Activities) {
-    const configs = [node.config.invoke ?? []].flat();
+    const logic = listLogic(node);
     return node.invoke.map(({ id, input, onSnapshot }, k) => {
-      const [stored, src] = [invoke[id], configs[k]?.src];
-      const logic = typeof src === 'string' ? this.#machine.implementations.actors[src] : src;
+      const stored = invoke[id];
       return {
-        logic: logic as AnyActorLogic,
+        logic: logic[k] as AnyActorLogic,
         id,
         input: stored ? () => stored.input : input,
         syncSnapshot: onSnapshot !== undefined,

@@ -12,6 +12,7 @@ import type {
   StateValue,
 } from 'xstate';
 import { messageOf } from '../../protocol/error-message.ts';
+import { isRecord } from '../../protocol/json.ts';
 
 /** A delayed event. A timer of `after` remains without `dueMs` from when it fires until its exit. */
 export interface Timer {
@@ -111,7 +112,11 @@ const resolveOrMigrate = (machine: AnyStateMachine, stored: StoredMachine, migra
     throw new Error(`its version is ${version}, but that of the machine is ${machine.version}`);
   } catch (error) {
     if (!migrate) throw error;
-    return resolve(machine, { ...stored, ...migrate({ version, value, context }) });
+    const migrated = migrate({ version, value, context });
+    // Otherwise the old context would be committed under the new version.
+    if (migrated?.value === undefined || !isRecord(migrated.context))
+      throw new Error('`migrate` must return `{ value, context }`, and cannot be async');
+    return resolve(machine, { ...stored, value: migrated.value, context: migrated.context });
   }
 };
 

@@ -18,6 +18,11 @@ import {
   getFencingToken,
 } from '../../../runtime/replicated-actor/fencing-token.ts';
 import { commit, readCurrent } from '../../../runtime/replicated-actor/replicate.ts';
+import {
+  type Migrate,
+  restore,
+  type StoredState,
+} from '../../../runtime/replicated-actor/stored-machine.ts';
 import { IDS, SimulatedReplicas, startReplicas } from './simulated-replicas.ts';
 
 const GO = { type: 'go' };
@@ -138,10 +143,21 @@ describe('an invoked actor', () => {
       ],
     });
     const { cluster, leader } = await startReplicas<AnyStateMachine>(machine);
-    expect(leader.warnings).toEqual(['xstate.error.actor.careless was rejected: unhandled']);
+    expect(leader.warnings).toEqual(['the invoked actor careless failed: unhandled']);
     const { follower } = await restartAll(cluster);
     expect(follower.actor.getSnapshot().context).toEqual({ output: 1, error: 'Error: handled' });
     expect(starts).toBe(1);
+  });
+
+  test('whose cleanup throws is reported', async () => {
+    const src = fromCallback(() => () => {
+      throw new Error('still open');
+    });
+    const states = { busy: { invoke: { id: 'file', src }, on: { go: 'idle' } }, idle: {} };
+    const { cluster, leader } = await startReplicas(createMachine({ initial: 'busy', states }));
+    expect((await cluster.await(commit(leader.actor, GO))).value).toBe('idle');
+    await cluster.run(100);
+    expect(leader.warnings).toEqual(['the invoked actor file failed: still open']);
   });
 
   const idle = fromCallback(() => {});
@@ -157,8 +173,11 @@ describe('an invoked actor', () => {
     await expect(cluster.await(commit(follower.actor, GO))).rejects.toThrow(text);
   });
 
-  test('with a systemId is refused at the start', () => {
-    const machine = createMachine({ invoke: { src: idle, systemId: 'mailer' } });
+  const named = createMachine({ invoke: { src: idle, systemId: 'mailer' } });
+  test.each<[string, AnyStateMachine]>([
+    ['the root', named],
+    ['a child', setup({ actors: { named } }).createMachine({ invoke: { src: 'named' } })],
+  ])('with a systemId in %s is refused at the start', (_, machine) => {
     expect(String(new SimulatedReplicas(machine).start('a').errors)).toContain('systemId mailer');
   });
 });
@@ -185,6 +204,24 @@ describe('a timer', () => {
     const { actor } = (await restartAll(cluster)).follower;
     await cluster.run(60_000, () => actor.getSnapshot().value === 'due');
     expect(Math.abs(cluster.clock.now() - startMs - 30_000)).toBeLessThan(100);
+  });
+
+  test('that expired without a leader fires by its deadline, before any later event', async () => {
+    const log: string[] = [];
+    const note = (text: string) => ({ actions: () => log.push(text) });
+    const { cluster } = await startReplicas(
+      createMachine({
+        after: { 40000: note('second') },
+        on: { go: note('event') },
+        initial: 'open',
+        states: { open: { after: { 20000: note('first') } } },
+      }),
+    );
+    for (const member of cluster.all) cluster.crash(member);
+    await cluster.run(60_000);
+    for (const id of IDS) cluster.start(id).actor.send(GO);
+    await cluster.run(60_000, () => log.length === 5);
+    expect(log).toEqual(['first', 'second', 'event', 'event', 'event']);
   });
 
   test('of a delayed `raise` can be cancelled under a later leader', async () => {
@@ -244,6 +281,15 @@ describe('a stored state', () => {
     cluster.machine = first;
     const { leader } = await restartAll(cluster);
     expect(leader.actor.getSnapshot().value).toEqual({ on: 'low' });
+  });
+
+  test.each([
+    ['returns nothing', () => {}],
+    ['omits the context', ({ value }: StoredState) => ({ value })],
+    ['is async', async (stored: StoredState) => stored],
+  ])('is kept and reported if `migrate` %s', (_, migrate) => {
+    const text = JSON.stringify({ version: 'old', value: 'off', context: {}, history: {} });
+    expect(() => restore(first, text, migrate as unknown as Migrate)).toThrow(/must return.*kept/);
   });
 
   test('is migrated, and gets the timers and the invoked actors of its new states', async () => {
