@@ -11,7 +11,8 @@ import type { Message } from '../../protocol/cluster/messages.ts';
 
 /**
  * An observer is not a cluster member, but it may fetch the replicated state, request the cluster
- * time, propose commands, spread key records and forward traffic forecasts from other districts.
+ * time and heartbeats, propose commands, spread key records and forward traffic forecasts from other
+ * districts.
  */
 const OBSERVER_MESSAGES: ReadonlySet<string> = new Set([
   'wire.challenge',
@@ -23,6 +24,7 @@ const OBSERVER_MESSAGES: ReadonlySet<string> = new Set([
   'membership.announce',
   'membership.compare',
   'membership.contract',
+  'detector.pulse',
   'replica.fetch',
   'replica.nack',
   'replica.propose',

@@ -101,6 +101,7 @@ const events = {
   'detector.beat, store other': { ...usual['detector.beat'], store: 'other' },
   'detector.obituary, peer c': { ...usual['detector.obituary'], peer: 'c' },
   'detector.probe, wantsBeat false': { ...usual['detector.probe'], wantsBeat: false },
+  'detector.pulse, incarnation 0': { ...usual['detector.pulse'], incarnation: 0 },
   'election.elected, leader a': { ...usual['election.elected'], leader: 'a' },
   'election.elected, leader a, term 2': { ...usual['election.elected'], leader: 'a', term: 2 },
   'election.elected, term 2': { ...usual['election.elected'], term: 2 },
@@ -549,6 +550,8 @@ given('a node; wire.opened; genesis.formed, no voters; membership.joined; member
   detector.beat, cannotWrite true → stays
     says detector.storeChanged {peer: a, store: sa, canWrite: false}
     peers.a.lastAt = 960; peers.a.intervalsMs = [960]; repliesLeft = [[a, 3]]; stalledPeers = [a]
+  detector.pulse → stays; peers.a.lastAt = 960; peers.a.intervalsMs = [960]; repliesLeft = [[a, 3]]
+  detector.pulse, incarnation 0 → stays; repliesLeft = [[a, 3]]
   detector.probe → stays
     says wire.send {to: *, message: detector.beat {term: 1, leader: a, store: sb, index: 0, commit:
       0}, neededBy: [a]}

@@ -128,6 +128,7 @@ const usual = {
   'phases.ask': {
     type: 'phases.ask', from: 'a', group: 'g', incarnation: 1, bytes: 100,
     reply: { host: '127.0.0.1', port: 7000 }, forMs: 5000, alarmChanges: true, stateFrom: 'x',
+    omitsHistory: true,
   },
   'replica.committed': {
     type: 'replica.committed', index: 3, term: 1,
@@ -266,14 +267,15 @@ const events = {
   },
   'phases.ask, alarmChanges false': { ...usual['phases.ask'], alarmChanges: false },
   'phases.ask, from c': { ...usual['phases.ask'], from: 'c' },
-  'phases.ask, no alarmChanges, forMs 60000, no stateFrom': {
+  'phases.ask, no alarmChanges, forMs 60000, no omitsHistory, n': {
     type: 'phases.ask', reply: { host: '127.0.0.1', port: 7000 }, forMs: 60000, from: 'a',
     group: 'g', incarnation: 1, bytes: 100,
   },
   'phases.ask, no stateFrom': {
     type: 'phases.ask', from: 'a', group: 'g', incarnation: 1, bytes: 100,
-    reply: { host: '127.0.0.1', port: 7000 }, forMs: 5000, alarmChanges: true,
+    reply: { host: '127.0.0.1', port: 7000 }, forMs: 5000, alarmChanges: true, omitsHistory: true,
   },
+  'phases.ask, omitsHistory false': { ...usual['phases.ask'], omitsHistory: false },
   'replica.committed, command preempt.call fire, index 5': {
     ...usual['replica.committed'], index: 5,
     command: { kind: 'preempt.call', id: 'fire', intersection: 'x', group: 'p', forS: 30 },
@@ -1042,6 +1044,10 @@ given('a node; lamps.ready; wait', `
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: free, reason: startUp}}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 5600}]
+  phases.ask, omitsHistory false → stays
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: asked, mode: free, reason: startUp}}
+    subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 5600}]
   lamps.ready, canOverride false → stays
   lamps.shown → allRed
     says lamps.show {timelines: {p: [{lamp: red, untilMs: 5800}, {lamp: green, untilMs: 17800},
@@ -1238,6 +1244,10 @@ given('a node with a fallback cycle; lamps.ready; wait', `
       moment: asked, mode: free, reason: startUp}}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 5600}]
   phases.ask, no stateFrom → stays
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: asked, mode: free, reason: startUp}}
+    subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 5600}]
+  phases.ask, omitsHistory false → stays
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: free, reason: startUp}}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 5600}]
@@ -1863,6 +1873,10 @@ given('a node; lamps.ready; wait; lamps.shown; wait', `
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: free, reason: noSensors, stage: P}}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 10800}]
+  phases.ask, omitsHistory false → stays
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: asked, mode: free, reason: noSensors, stage: P}}
+    subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 10800}]
   lamps.ready, canOverride false → stays
   lamps.shown → stays
   lamps.shown, lamps green red → stays; shown.p = green
@@ -2279,6 +2293,10 @@ given('a node; lamps.ready; wait; lamps.shown; wait; arrivals.expected', `
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: adaptive, stage: P}}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 10800}]
+  phases.ask, omitsHistory false → stays
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: asked, mode: adaptive, stage: P}}
+    subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 10800}]
   lamps.ready, canOverride false → stays
   lamps.shown → stays
   lamps.shown, lamps green red → stays; shown.p = green
@@ -2412,6 +2430,10 @@ given('a node; lamps.ready; wait; lamps.shown; wait × 2', `
       moment: asked, mode: free, reason: noSensors, stage: P}}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 21800}]
   phases.ask, no stateFrom → stays
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: asked, mode: free, reason: noSensors, stage: P}}
+    subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 21800}]
+  phases.ask, omitsHistory false → stays
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: free, reason: noSensors, stage: P}}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 21800}]
@@ -2753,7 +2775,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       group: q, rank: 100, fromMs: 5800, untilMs: 25800, adjustedGreenStartMs: 5800}]
 `);
 
-given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; phases.ask, no alarmChanges, forMs 60000, no stateFrom', `
+given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; phases.ask, no alarmChanges, forMs 60000, no omitsHistory, n', `
   in green.undecided
   replica.committed, command preempt.call fire, index 5 → stays
     says clock.wake {id: phases:call, atMs: 5800}
@@ -2980,6 +3002,10 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       moment: asked, mode: preempted, reason: preemption, stage: P}}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 10800}]
   phases.ask, no stateFrom → stays
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: asked, mode: preempted, reason: preemption, stage: P}}
+    subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 10800}]
+  phases.ask, omitsHistory false → stays
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: preempted, reason: preemption, stage: P}}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 10800}]
@@ -3328,7 +3354,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   wait → stays; says clock.wake {id: phases:call, atMs: 25800}
 `);
 
-given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; phases.ask, no alarmChanges, forMs 60000, no stateFrom; replica.committed, command preempt.call fire, index 5', `
+given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; phases.ask, no alarmChanges, forMs 60000, no omitsHistory, n; replica.committed, command preempt.call fire, index 5', `
   in green.undecided
   wait → green.held
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
@@ -3689,6 +3715,10 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: adaptive, stage: P}}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 15900}]
+  phases.ask, omitsHistory false → stays
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: asked, mode: adaptive, stage: P}}
+    subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 15900}]
   lamps.ready, canOverride false → stays
   lamps.shown → stays
     says phases.terminated {intersection: x, terminations: [{group: p, reason: gapOut, rule:
@@ -3783,7 +3813,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       23600, hold: {rule: fixedTime, setsEnd: true}}; startedMs = 11600
 `);
 
-given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; phases.ask, no alarmChanges, forMs 60000, no stateFrom; replica.committed, command preempt.call fire, index 5; wait', `
+given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; phases.ask, no alarmChanges, forMs 60000, no omitsHistory, n; replica.committed, command preempt.call fire, index 5; wait', `
   in green.held
   lamps.lost → dark
     says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
@@ -4181,7 +4211,7 @@ given('a node; lamps.ready, no canOverride; lamps.input, group p', `
       lost
 `);
 
-given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; phases.ask, no alarmChanges, forMs 60000, no stateFrom; replica.committed, command preempt.call fire, index 5; wait; stall 1000; replica.committed, command preempt.call fire, index 5', `
+given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; phases.ask, no alarmChanges, forMs 60000, no omitsHistory, n; replica.committed, command preempt.call fire, index 5; wait; stall 1000; replica.committed, command preempt.call fire, index 5', `
   in green.held
   wait → stays
     says clock.wake {id: phases:call, atMs: 36800}

@@ -48,6 +48,7 @@ const usual = {
   'phases.ask': {
     type: 'phases.ask', from: 'a', group: 'g', incarnation: 1, bytes: 100,
     reply: { host: '127.0.0.1', port: 7000 }, forMs: 5000, alarmChanges: true, stateFrom: 'x',
+    omitsHistory: true,
   },
   'replica.committed': {
     type: 'replica.committed', index: 4, term: 1,
@@ -72,8 +73,9 @@ const events = {
   'phases.ask, from c': { ...usual['phases.ask'], from: 'c' },
   'phases.ask, no stateFrom': {
     type: 'phases.ask', from: 'a', group: 'g', incarnation: 1, bytes: 100,
-    reply: { host: '127.0.0.1', port: 7000 }, forMs: 5000, alarmChanges: true,
+    reply: { host: '127.0.0.1', port: 7000 }, forMs: 5000, alarmChanges: true, omitsHistory: true,
   },
+  'phases.ask, omitsHistory false': { ...usual['phases.ask'], omitsHistory: false },
   'replica.committed, command preempt.call fire, index 5': {
     ...usual['replica.committed'], index: 5,
     command: { kind: 'preempt.call', id: 'fire', intersection: 'x', group: 'p', forS: 30 },
@@ -130,6 +132,7 @@ given('a node with an unshared intersection', `
   phases.ask, forMs 0 → stays
   phases.ask, alarmChanges false → stays
   phases.ask, no stateFrom → stays
+  phases.ask, omitsHistory false → stays
   clock.due → stays
   replica.committed → stays
   replica.committed, command right.grant → stays

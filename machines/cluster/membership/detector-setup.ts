@@ -38,6 +38,8 @@ const INTERVAL_WINDOW_SIZE = 32;
 const STALL_THRESHOLD_MS = 200;
 /** Number of heartbeats of a star's follower that also go to peers other than the leader. */
 const EXTRA_HEARTBEATS = 3;
+/** An observer normally finds the leader within this many heartbeat intervals, and needs no other heartbeats. */
+const LEADER_WAIT_BEATS = 2;
 /** Minimum delay before the next timeout check, in case rounding puts a deadline in the past. */
 const MIN_CHECK_DELAY_MS = 1;
 
@@ -65,6 +67,8 @@ export interface Context extends DetectorInput, MonitoringState {
   readonly broadcastsLeft?: number;
   /** In a star: how many more heartbeats go to each peer that does not follow this node's leader. */
   readonly repliesLeft?: Pairs<number>;
+  /** For an observer: the heartbeat intervals without a leader, up to `LEADER_WAIT_BEATS`. */
+  readonly leaderlessBeats?: number;
   /** In a star: the dead notices that are repeated with the next heartbeat, by their subject. */
   readonly notices?: Pairs<Send>;
 }
@@ -201,6 +205,25 @@ const withRepetition = ({ topology, notices = [] }: Context, outputs: readonly E
 const withoutQuietPeer = ({ quietPeers = [] }: Context, peer: string): string[] =>
   quietPeers.filter((other) => other !== peer);
 
+/**
+ * An observer in a mesh monitors everybody, but the others may still form a star. It sends no
+ * heartbeats, to which they would reply, so it asks for theirs with a pulse.
+ */
+const requestHeartbeats = (context: Context): { leaderlessBeats: number; request?: Send } => {
+  const { topology, leader, isUnicast, quietPeers = [], leaderlessBeats = 0 } = context;
+  if (!isUnicast || topology !== 'mesh' || leader !== null) return { leaderlessBeats: 0 };
+  if (leaderlessBeats < LEADER_WAIT_BEATS) return { leaderlessBeats: leaderlessBeats + 1 };
+  const message = { type: 'detector.pulse' as const };
+  const request: Send = {
+    type: 'wire.send',
+    to: ALL,
+    message,
+    neededBy: quietPeers,
+    isForQuiet: true,
+  };
+  return { leaderlessBeats, request };
+};
+
 export const detectorSetup = setup({
   types: {} as { input: DetectorInput; context: Context; events: Events; emitted: Emitted },
   delays: { beat: ({ context }) => context.timing.beatMs },
@@ -230,6 +253,11 @@ export const detectorSetup = setup({
   actions: {
     sendHeartbeat: enqueueActions(({ context, enqueue }) => {
       const { topology, monitors, leader, nextMonitorIndex, notices = [] } = context;
+      if (context.isObserver) {
+        const { leaderlessBeats, request } = requestHeartbeats(context);
+        if (request) enqueue.emit(request);
+        return enqueue.assign({ leaderlessBeats });
+      }
       for (const [, notice] of notices) enqueue.emit(notice);
       if (notices.length > 0) enqueue.assign({ notices: [] });
       if (monitors === null) return enqueue.emit(buildHeartbeat(ALL, context));
@@ -290,11 +318,18 @@ export const detectorSetup = setup({
       assertEvent(event, 'wire.opened');
       if (event.isUnicast) enqueue.assign({ isUnicast: true });
     }),
-    /** A peer without this node's leader monitors everybody, so it needs this node's heartbeats. */
+    /**
+     * A peer without this node's leader monitors everybody, so it needs this node's heartbeats. So
+     * does an observer that sends a pulse.
+     */
     scheduleReplies: enqueueActions(({ context, event, enqueue }) => {
-      assertEvent(event, 'detector.beat');
-      const { leader, ring, repliesLeft = [] } = context;
-      if (!isStarFollower(context) || event.leader === leader || !findEntry(ring, event.from))
+      assertEvent(event, ['detector.beat', 'detector.pulse']);
+      const { leader, ring, isObserver, repliesLeft = [] } = context;
+      if (isObserver || !isStarFollower(context)) return;
+      if (
+        event.type === 'detector.beat' &&
+        (event.leader === leader || !findEntry(ring, event.from))
+      )
         return;
       enqueue.assign({ repliesLeft: withPair(repliesLeft, event.from, EXTRA_HEARTBEATS) });
     }),

@@ -14,10 +14,10 @@
  * leader for its quorum check, and the leader multicasts its own.
  *
  * In a *star*, a follower exchanges heartbeats only with the leader. It also replies to the
- * heartbeats of a peer that has lost the leader, because that peer is back in a mesh. Its first
- * heartbeats under a new leader, and those about its store, go to all, so that nobody keeps an
- * outdated one. A node that fails with the leader is monitored from the loss of that leader on, and
- * is therefore declared failed within `leaderSilenceMs` + T_hb.
+ * heartbeats of a peer that has lost the leader, and to the pulses of such an observer, because
+ * these are back in a mesh. Its first heartbeats under a new leader, and those about its store, go
+ * to all, so that nobody keeps an outdated one. A node that fails with the leader is monitored from
+ * the loss of that leader on, and is therefore declared failed within `leaderSilenceMs` + T_hb.
  *
  * In a ring or a star, a monitor that declares a peer failed multicasts a dead notice. The other
  * nodes then also mark the peer as failed, unless they have recently received a message from it. A
@@ -110,7 +110,10 @@ export const detectorMachine = detectorSetup.createMachine({
       },
       { description: 'Heartbeat: the peer is alive.', actions: ['recordAlive', 'scheduleReplies'] },
     ],
-    'detector.pulse': { description: 'Ring heartbeat: the peer is alive.', actions: 'recordAlive' },
+    'detector.pulse': {
+      description: 'Ring heartbeat: the peer is alive. In a star, it asks for heartbeats.',
+      actions: ['recordAlive', 'scheduleReplies'],
+    },
     'detector.probe': {
       description: 'Ping: sends an ack.',
       actions: ['recordAlive', 'sendProbeAck'],

@@ -140,6 +140,24 @@ test('an observer that is cut off for 2 s loses no node', async () => {
   expect(listFacts('membership.left')).toEqual([]);
 });
 
+test('an observer that cannot reach the leader keeps the followers, and notices when one fails', async () => {
+  const { simulation, observed, leader, followers, listFacts, listKnowing } = await startDistrict();
+  const [silent = ''] = followers;
+  simulation.cut(leader, OBSERVER);
+  simulation.cut(OBSERVER, leader);
+  await simulation.runFor(15_000);
+  expect(listFacts('membership.left')).toMatchObject([{ peer: leader }]);
+  simulation.kill(silent, { silent: true });
+  await simulation.runFor(heartbeatTimeoutMs);
+  expect(listKnowing(silent)).toEqual([]);
+  simulation.heal();
+  await simulation.runFor(5_000);
+  observed.length = 0;
+  await simulation.runFor(2_000);
+  const senders = observed.flatMap((event) => (event.type === 'detector.beat' ? event.from : []));
+  expect(new Set(senders)).toEqual(new Set([leader]));
+});
+
 test('a follower that only the leader cannot reach stays a member, and hears the others', async () => {
   const { simulation, leader, followers, listFacts } = await startDistrict();
   const [apart = ''] = followers;
