@@ -50,7 +50,7 @@ const NO_ACTIVITIES: Activities = { timers: [], invoke: {} };
 const isAfter = ({ id }: Timer): boolean => id?.startsWith('xstate.after.') === true;
 
 /** Returns the logic of each actor that a state invokes, if the machine has it. */
-const listLogic = ({ config, machine }: AnyStateNode): (AnyActorLogic | undefined)[] =>
+const listLogic = ({ config, machine }: AnyStateNode) =>
   [config.invoke ?? []]
     .flat()
     .map(({ src }) => (typeof src === 'string' ? machine.implementations.actors[src] : src));
