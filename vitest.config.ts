@@ -95,7 +95,7 @@ const NEEDS = [
   // stay in effect for later files.
   {
     need: 'mocks',
-    paths: ['test/cli/commands/life-cycle/**'],
+    paths: ['test/cli/commands/life-cycle/**', 'test/platforms.test.ts'],
     options: { ...computing, isolate: true },
   },
   { need: 'virtual', paths: ['test/**'], options: computing },
