@@ -15,12 +15,19 @@ export interface ScenarioDistrict {
   readonly plan?: RecordedPlan;
 }
 
-export const importDistrict = (tables: Tables, ids: readonly string[]): ScenarioDistrict => {
-  const chosen = listSignals(tables).filter(({ id }) => ids.includes(id));
-  const { district } = importTables(keepSignals(tables, chosen).tables, {
-    name: 'corridor',
-    plan: tables.plan,
-  });
+/** `imported` has the chosen signals too, but was imported with the other signals in the file. */
+export const importDistrict = (
+  tables: Tables,
+  ids: readonly string[],
+  imported: DistrictFile,
+): ScenarioDistrict => {
+  const all = listSignals(tables);
+  const chosen = all.filter(({ id }) => ids.includes(id));
+  const district =
+    chosen.length === all.length
+      ? imported
+      : importTables(keepSignals(tables, chosen).tables, { name: 'corridor', plan: tables.plan })
+          .district;
   const [plan] = district.plans ?? [];
   return {
     ...('district' in checkDistrict(district) && { district: markUnreviewed(district) }),

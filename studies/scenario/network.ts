@@ -20,12 +20,21 @@ const CORNER_RADIUS_M = 9;
 const LEFT_TURN_VISIBILITY_M = 60;
 const NETWORK_FILE = 'network.net.xml';
 
-/** Returns the text of the network. Rejects with `SumoError` if netconvert is missing or fails. */
-export const buildNetwork = (
+interface NetworkOptions<T> {
+  readonly edgesOf: EdgesOf;
+  readonly links: readonly DetectorLink[];
+  /** Other work, which is done while netconvert runs. */
+  readonly meanwhile: () => T;
+}
+
+/**
+ * Returns the text of the network, and the result of `meanwhile`. Rejects with `SumoError` if
+ * netconvert is missing or fails.
+ */
+export const buildNetwork = <T>(
   layout: Layout,
-  edgesOf: EdgesOf,
-  detectorLinks: readonly DetectorLink[],
-): Promise<string> =>
+  { edgesOf, links, meanwhile }: NetworkOptions<T>,
+): Promise<{ readonly text: string; readonly result: T }> =>
   inTemporaryFolder(async (cwd) => {
     const netconvert = findSumo('netconvert', process.env);
     const edges = layout.roads.flatMap((road) => edgesOf(road).all);
@@ -35,7 +44,7 @@ export const buildNetwork = (
       connection: [
         ...layout.roads.flatMap((road) => connectRoad(road, edgesOf(road))),
         ...layout.turns.flatMap((turn) => connectTurn(turn, edgesOf)),
-        ...detectorLinks.map((link) => formatElement('connection', { ...link, disallow: 'all' })),
+        ...links.map((link) => formatElement('connection', { ...link, disallow: 'all' })),
       ],
     };
     const args = ['--no-turnarounds', '--no-warnings', '-X', 'never', '-o', NETWORK_FILE];
@@ -43,10 +52,14 @@ export const buildNetwork = (
       await writeFile(join(cwd, `${kind}s.xml`), formatDocument(`${kind}s`, elements));
       args.push(`--${kind}-files`, `${kind}s.xml`);
     }
-    await promisify(execFile)(netconvert, args, { cwd }).catch(({ stderr, message }) => {
+    const running = promisify(execFile)(netconvert, args, { cwd }).catch(({ stderr, message }) => {
       throw new SumoError(`netconvert could not build the network:\n${stderr || message}`.trim());
     });
-    return readFile(join(cwd, NETWORK_FILE), 'utf8');
+    // Even if the other work fails, the folder can be removed only once netconvert has ended.
+    const result = await Promise.resolve()
+      .then(meanwhile)
+      .finally(() => running);
+    return { text: await readFile(join(cwd, NETWORK_FILE), 'utf8'), result };
   });
 
 const listNodes = ({ positions, signals }: Layout, edges: readonly Edge[]): string[] => {

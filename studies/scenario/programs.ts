@@ -21,6 +21,7 @@ import type { Tables } from '../../formats/synchro/utdf/tables.ts';
 import { groupBy } from '../../protocol/collections.ts';
 import type { DistrictFile, Intersection } from '../../protocol/district/district.ts';
 import { numbersOf } from '../../protocol/district/numbers.ts';
+import { memoiseLatest } from '../../protocol/memoise.ts';
 import { withAverageGreens } from './average-greens.ts';
 import { assignZones } from './baseline-zones.ts';
 import type { Layout, RoadTurn } from './layout.ts';
@@ -38,20 +39,16 @@ interface ProgramOptions {
   readonly hasPedestrians?: boolean;
 }
 
-export const buildPrograms = (
-  tables: Tables,
-  { layout, network, street, actuated, averagesGreens, hasPedestrians }: ProgramOptions,
-  warn: Warn,
-): readonly SumoProgram[] => {
+/** Imports the signals of a layout. The result does not depend on the network, so it is cached. */
+export const importSignals = memoiseLatest((layout: Layout, tables: Tables) => {
   const only = [...layout.signals.values()];
   const controllers = new Map(
     readControllers(tables)
       .filter(({ id }) => only.includes(id))
       .map((controller) => [controller.id, readActuation(tables, controller)]),
   );
-  const nema = new Map([...controllers].filter(([id]) => actuated.includes(id)));
   const turnsByNode = groupBy(layout.turns, ({ column }) => column.node);
-  const convert = (replacements: readonly Controller[]) => {
+  const importWith = (replacements: readonly Controller[]) => {
     const imported = importTables(tables, {
       name: 'corridor',
       plan: tables.plan,
@@ -61,20 +58,44 @@ export const buildPrograms = (
     const intersections = imported.district.intersections.map((intersection) =>
       fitMovements(intersection, controllers.get(intersection.id)?.movements ?? [], turnsByNode),
     );
-    const exported = exportPrograms(
-      intersections,
-      network,
-      nema.size > 0 ? nema : undefined,
-      controllers,
-    );
-    return { imported, intersections, exported };
+    return { imported, intersections };
   };
-  const original = convert([]);
+  return { controllers, original: importWith([]), importWith };
+});
+
+/** Converts the signals as they are, or with `replacements`, and adds nothing to their programs. */
+export const draftPrograms = (
+  tables: Tables,
+  { layout, network, actuated }: ProgramOptions,
+  replacements: readonly Controller[] = [],
+) => {
+  const { controllers, original, importWith } = importSignals(layout, tables);
+  const { imported, intersections } = replacements.length > 0 ? importWith(replacements) : original;
+  const nema = new Map([...controllers].filter(([id]) => actuated.includes(id)));
+  const exported = exportPrograms(
+    intersections,
+    network,
+    nema.size > 0 ? nema : undefined,
+    controllers,
+  );
+  return { controllers, imported, intersections, exported };
+};
+
+/** `original` is the result of `draftPrograms` for the same options, if the caller has it. */
+export const buildPrograms = (
+  tables: Tables,
+  options: ProgramOptions,
+  warn: Warn,
+  original = draftPrograms(tables, options),
+): readonly SumoProgram[] => {
+  const { layout, network, street, averagesGreens, hasPedestrians } = options;
+  const { controllers } = original;
   const fixed = original.exported.programs.flatMap(
     ({ light, type }) => (type !== 'NEMA' && controllers.get(light)) || [],
   );
   const averaged = averagesGreens ? withAverageGreens(tables, fixed) : [];
-  const { imported, intersections, exported } = averaged.length > 0 ? convert(averaged) : original;
+  const { imported, intersections, exported } =
+    averaged.length > 0 ? draftPrograms(tables, options, averaged) : original;
   for (const warning of [...original.imported.warnings, ...exported.warnings]) {
     if (controllers.has(warning.place) && warning.code !== PRETIMED_CODE) warn(warning);
   }

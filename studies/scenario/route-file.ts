@@ -1,5 +1,7 @@
 /** Formats routes as SUMO flows with random arrivals, so that each seed has its own traffic. */
+import { memoise } from '../../protocol/memoise.ts';
 import type { Route } from './demand.ts';
+import type { Road } from './layout.ts';
 import type { EdgesOf } from './road-edges.ts';
 import { formatDocument, formatElement } from './xml-elements.ts';
 
@@ -30,15 +32,20 @@ export const formatRouteFile = (
   edgesOf: EdgesOf,
   durationS = HOUR_S,
 ): string => {
+  const formatEdges = memoise((road: Road) =>
+    edgesOf(road)
+      .all.map(({ id }) => id)
+      .join(' '),
+  );
   const flows = routes.flatMap(({ turns, isHeavy, volumeVph }, k) => {
     const { node, key } = turns[0].column;
     const id = `${node}-${key.toUpperCase()}-${k}`;
     const { to } = turns.at(-1) ?? turns[0];
     const exit = edgesOf(to).first;
-    const edges = [...turns.flatMap(({ from }) => edgesOf(from).all), exit];
+    const edges = [...turns.map(({ from }) => formatEdges(from)), exit.id].join(' ');
     const parts = Math.ceil(volumeVph / FLOW_VPH_MAX);
     return [
-      formatElement('route', { id, edges: edges.map((edge) => edge.id).join(' ') }),
+      formatElement('route', { id, edges }),
       ...Array.from({ length: parts }, (_, part) =>
         formatElement('flow', {
           id: `${id}-${part}`,

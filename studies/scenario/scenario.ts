@@ -20,7 +20,7 @@ import { type DetectorLink, listDetectorLinks } from './detector-links.ts';
 import { importDistrict, type ScenarioDistrict } from './district.ts';
 import { buildLayout, type Layout } from './layout.ts';
 import { buildNetwork } from './network.ts';
-import { buildPrograms } from './programs.ts';
+import { buildPrograms, draftPrograms, importSignals } from './programs.ts';
 import { divideRoads, type EdgesOf } from './road-edges.ts';
 import { formatRouteFile, HOUR_S } from './route-file.ts';
 import { recordStreet } from './street-record.ts';
@@ -64,11 +64,10 @@ export const buildScenario = async (
   const routes = buildRoutes(layout, warn);
   const edgesOf = divideRoads(layout);
   const recorded = recordStreet(tables, { layout, edgesOf }, warn);
-  const build = async (links: readonly DetectorLink[]): Promise<CorridorScenario> => {
+  const build = async <T>(links: readonly DetectorLink[], meanwhile: () => T) => {
     onProgress?.('building the network with netconvert');
-    const networkText = await buildNetwork(layout, edgesOf, links);
-    const network = await readSumoNetwork([networkText]);
-    const reported = [...warnings];
+    const { text, result } = await buildNetwork(layout, { edgesOf, links, meanwhile });
+    const network = await readSumoNetwork([text]);
     const options = {
       layout,
       network,
@@ -78,16 +77,26 @@ export const buildScenario = async (
       hasPedestrians: pedestrians,
     };
     onProgress?.('converting the signal programs');
-    const programs = buildPrograms(tables, options, (warning) => reported.push(warning));
-    const street = keepActuatedZones(recorded, layout, programs);
-    return { layout, edgesOf, networkText, network, street, routes, programs, warnings: reported };
+    return { text, network, options, draft: draftPrograms(tables, options), result };
   };
+  const plain = await build([], () => importSignals(layout, tables).original.imported.district);
   // Only the network's right of way tells which lanes need a detector link.
-  const plain = await build([]);
-  const links = listDetectorLinks(plain);
-  const complete = links.length > 0 ? await build(links) : plain;
-  onProgress?.('importing the district');
-  return { ...complete, ...importDistrict(tables, ids) };
+  const {
+    network: roads,
+    draft: { exported },
+  } = plain;
+  const links = listDetectorLinks({ layout, edgesOf, network: roads, programs: exported.programs });
+  const importChosen = () => importDistrict(tables, ids, plain.result);
+  const {
+    text: networkText,
+    network,
+    options,
+    draft,
+    result: district,
+  } = links.length > 0 ? await build(links, importChosen) : { ...plain, result: importChosen() };
+  const programs = buildPrograms(tables, options, warn, draft);
+  const street = keepActuatedZones(recorded, layout, programs);
+  return { layout, edgesOf, networkText, network, street, routes, programs, warnings, ...district };
 };
 
 const FILES = {

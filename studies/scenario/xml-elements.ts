@@ -3,12 +3,15 @@ import { escapeXml } from '../../runtime/xml-text.ts';
 
 type Attributes = Readonly<Record<string, string | number | undefined>>;
 
-/** Omits undefined attributes, and the control characters that XML forbids. */
+/** Omits the control characters that XML forbids. */
+const formatValue = (value: string | number): string =>
+  typeof value === 'number' ? `${+value.toFixed(2)}` : escapeXml(value.replace(/\p{Cc}/gu, ' '));
+
+/** Omits undefined attributes. */
 export const formatElement = (name: string, attributes: Attributes): string => {
-  const pairs = Object.entries(attributes).flatMap(([key, value]) => {
-    const text = typeof value === 'number' ? `${+value.toFixed(2)}` : value;
-    return text === undefined ? [] : `${key}="${escapeXml(text.replace(/\p{Cc}/gu, ' '))}"`;
-  });
+  const pairs = Object.entries(attributes)
+    .filter(([, value]) => value !== undefined)
+    .map(([key, value = '']) => `${key}="${formatValue(value)}"`);
   return `<${name} ${pairs.join(' ')}/>`;
 };
 

@@ -4,6 +4,8 @@
  * permissive in both phases.
  */
 
+import { groupBy } from '../../../protocol/collections.ts';
+import { memoise } from '../../../protocol/memoise.ts';
 import { type PhasedGroup, timingPhasesOf } from '../../synchro/import/signal-groups.ts';
 import type { ActuatedPhase } from '../../synchro/utdf/actuation.ts';
 import { areConcurrent } from '../../synchro/utdf/phases.ts';
@@ -67,9 +69,9 @@ export const computePhaseStates = (
   );
   const listTimedLanes = (phase: number) =>
     initialStates.get(phase)?.flatMap((one, link) => (one === 'G' ? lanesOf(link) : [])) ?? [];
-  for (const { isDetectorLink, signal, from, fromLane } of connections) {
+  for (const { signal, from, fromLane } of indexDetectorLinks(connections).get(light.id) ?? []) {
     // A link index that also controls traffic must keep its right of way.
-    if (!isDetectorLink || signal?.light !== light.id || lanesOf(signal.link).length > 0) continue;
+    if (!signal || lanesOf(signal.link).length > 0) continue;
     const lane = `${from}_${fromLane}`;
     detectedLanes.add(lane);
     for (const [phase, state] of states)
@@ -101,3 +103,10 @@ const resolveConcurrentPhases = (
   }
   return changes.length > 0;
 };
+
+const indexDetectorLinks = memoise((connections: readonly SumoConnection[]) =>
+  groupBy(
+    connections.filter(({ isDetectorLink }) => isDetectorLink),
+    ({ signal }) => signal?.light,
+  ),
+);

@@ -7,6 +7,7 @@ import { appendTo } from '../../../protocol/collections.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { streetOf } from '../../../protocol/district/queries.ts';
 import { formatList } from '../../../protocol/list-text.ts';
+import { memoise } from '../../../protocol/memoise.ts';
 import type { Warning } from '../../import/imported-district.ts';
 import { extractLights, type Light, type Signal } from '../import/lights.ts';
 import type { SumoNetwork } from '../network/sumo-network.ts';
@@ -35,12 +36,16 @@ export interface DistrictMatch {
   readonly warnings: readonly Warning[];
 }
 
+const indexNetwork = memoise((network: SumoNetwork) => ({
+  lightsById: new Map(extractLights(network).lights.map((light) => [light.id, light])),
+  signals: indexSignals(network),
+}));
+
 export const fitDistrict = (
   intersections: readonly Intersection[],
   network: SumoNetwork,
 ): DistrictMatch => {
-  const lightsById = new Map(extractLights(network).lights.map((light) => [light.id, light]));
-  const signals = indexSignals(network);
+  const { lightsById, signals } = indexNetwork(network);
   const fitted = new Map<string, FittedLight>();
   const missing = new Map<string, readonly string[]>();
   const warnings: Warning[] = [];
