@@ -30,3 +30,23 @@ export const memoiseLatest = <Key extends object, Input, Result>(
     return result;
   };
 };
+
+/**
+ * Returns a cache that keeps, for each key, the results of its `size` most recently used lists of
+ * inputs. Inputs are compared by identity, and must include everything that `compute` depends on.
+ */
+export const createRecentCache = <Key extends object, Result>(size: number) => {
+  const entriesOf = memoise((_: Key): { inputs: readonly unknown[]; result: Result }[] => []);
+  return (key: Key, inputs: readonly unknown[], compute: () => Result): Result => {
+    const entries = entriesOf(key);
+    const index = entries.findIndex((one) => areIdentical(one.inputs, inputs));
+    const entry = entries[index] ?? { inputs, result: compute() };
+    for (let k = index < 0 ? Math.min(entries.length, size - 1) : index; k > 0; k -= 1)
+      entries[k] = entries[k - 1] ?? entry;
+    entries[0] = entry;
+    return entry.result;
+  };
+};
+
+const areIdentical = (a: readonly unknown[], b: readonly unknown[]): boolean =>
+  a.length === b.length && a.every((value, k) => value === b[k]);

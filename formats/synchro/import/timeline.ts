@@ -21,7 +21,10 @@ export type Timeline = readonly Interval[];
 /** Synchro rounds times to 0.1 s, so consecutive phases may overlap or leave a gap this long. */
 const ROUNDING_S = 0.2;
 
-export const buildTimeline = ({ phases, cycleS }: Controller): Timeline => {
+export const buildTimeline = ({
+  phases,
+  cycleS,
+}: Pick<Controller, 'phases' | 'cycleS'>): Timeline => {
   const times = phases.flatMap(({ startS, splitS }) => [
     startS,
     wrapToCycle(startS + splitS, cycleS),

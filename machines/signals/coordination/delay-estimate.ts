@@ -206,29 +206,47 @@ const propagate = (
       leaving[k] = (leaving[k] ?? 0) + perHour * (isolated.departures[k] ?? 0);
     }
   }
-  return dispersePlatoon(leaving, link.lengthM / link.speedMps, { from, to });
+  const travelS = link.lengthM / link.speedMps;
+  return shiftPlatoon(dispersePlatoon(leaving, travelS, to.cycleS), travelS, { from, to });
 };
 
-/** Converts departures in each second of the upstream cycle into arrivals in the downstream one. */
+/**
+ * Returns the flow at the end of a link, counted from the arrival of the platoon's front. It spans
+ * the longer of the upstream cycle and the downstream `cycleS`, and does not depend on the offsets.
+ */
 export const dispersePlatoon = (
   leaving: Float64Array,
+  travelS: number,
+  cycleS: number,
+): Float64Array => {
+  const smoothing = 1 / (1 + DISPERSION * (FRONT_TRAVEL_FACTOR * travelS));
+  const length = Math.round(cycleS);
+  const period = Math.max(leaving.length, length);
+  const dispersed = createProfile(period);
+  let flow = 0;
+  let second = 0;
+  // The first period only finds the flow with which the second begins.
+  for (let k = -period; k < period; k += 1) {
+    flow += smoothing * ((leaving[second] ?? 0) - flow);
+    second = nextSecond(second, leaving.length);
+    if (k >= 0) dispersed[k] = (flow * length) / period;
+  }
+  return dispersed;
+};
+
+/** Converts the result of `dispersePlatoon` into arrivals in each second of the downstream cycle. */
+export const shiftPlatoon = (
+  dispersed: Float64Array,
   travelS: number,
   { from, to }: Readonly<Record<'from' | 'to', Pick<SignalTiming, 'cycleS' | 'offsetS'>>>,
 ): Float64Array => {
   const frontS = FRONT_TRAVEL_FACTOR * travelS;
-  const smoothing = 1 / (1 + DISPERSION * frontS);
   const arriving = createProfile(Math.round(to.cycleS));
-  const period = Math.max(leaving.length, arriving.length);
+  const period = dispersed.length;
   const shift = Math.round(mod(from.offsetS - to.offsetS + frontS + ACCELERATION_LOSS_S, period));
-  let flow = 0;
-  let second = 0;
   let index = (period + shift) % arriving.length;
-  // The first period only finds the flow with which the second begins.
-  for (let k = 0; k < 2 * period; k += 1) {
-    flow += smoothing * ((leaving[second] ?? 0) - flow);
-    second = nextSecond(second, leaving.length);
-    if (k < period) continue;
-    arriving[index] = (arriving[index] ?? 0) + (flow * arriving.length) / period;
+  for (let k = 0; k < period; k += 1) {
+    arriving[index] = (arriving[index] ?? 0) + (dispersed[k] ?? 0);
     index = nextSecond(index, arriving.length);
   }
   return arriving;

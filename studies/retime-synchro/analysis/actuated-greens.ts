@@ -16,14 +16,10 @@ import { assert } from '../../../protocol/assert.ts';
 import { sumFlows } from './lane-groups.ts';
 import { type PhaseDemand, SNEAKERS } from './phase-demand.ts';
 
-export interface RunningPhase extends Phase {
-  /** The mean green of all cycles, including those that skip the phase: Synchro's `ActGreen`. */
-  readonly meanGreenS: number;
-}
-
 /** An average cycle. A vehicle always calls its phase, so splits are those of the served cycles. */
 export interface RunningTiming extends Timing {
-  readonly phases: readonly RunningPhase[];
+  /** Each phase's mean green of all cycles, including those that skip it: Synchro's `ActGreen`. */
+  readonly meanGreensS: readonly number[];
 }
 
 /** Each percentile with its distance from the mean, in standard deviations. */
@@ -54,18 +50,11 @@ type Barrier = readonly (readonly Slot[])[];
 /** Returns the split of a phase that starts at its `startS`, or 0 if it is skipped. */
 type SplitRule = (slot: Slot, cycleS: number) => number;
 
-/** On Node.js 20, a spread that adds a property takes ten times as long, and a search needs many. */
-const toRunningPhase = (
-  phase: Phase,
-  times: Pick<RunningPhase, 'startS' | 'splitS' | 'meanGreenS'>,
-): RunningPhase => Object.assign({}, phase, times);
-
-export const runFullSplits = (timing: Timing): RunningTiming => ({
-  ...timing,
-  phases: timing.phases.map((phase) => {
-    const { startS, splitS } = phase;
-    return toRunningPhase(phase, { startS, splitS, meanGreenS: splitS - changeOf(phase) });
-  }),
+export const runFullSplits = ({ cycleS, offsetS, phases }: Timing): RunningTiming => ({
+  cycleS,
+  offsetS,
+  phases,
+  meanGreensS: phases.map((phase) => phase.splitS - changeOf(phase)),
 });
 
 const createSlots = ({ phases }: Timing, demands: readonly PhaseDemand[]): Slot[] =>
@@ -113,14 +102,13 @@ export const estimateActuatedTiming = (
   return {
     cycleS: isCoordinated ? timing.cycleS : cycleS,
     offsetS: timing.offsetS,
-    phases: sums.map(({ slot: { phase }, startS, splitS, greenS, served }) =>
-      toRunningPhase(phase, {
-        startS: wrapToCycle(startS / SCENARIOS.length, cycleS),
-        splitS:
-          served > 0 ? splitS / served : Math.min(phase.splitS, phase.minGreenS + changeOf(phase)),
-        meanGreenS: greenS / SCENARIOS.length,
-      }),
-    ),
+    phases: sums.map(({ slot: { phase }, startS, splitS, served }) => ({
+      ...phase,
+      startS: wrapToCycle(startS / SCENARIOS.length, cycleS),
+      splitS:
+        served > 0 ? splitS / served : Math.min(phase.splitS, phase.minGreenS + changeOf(phase)),
+    })),
+    meanGreensS: sums.map(({ greenS }) => greenS / SCENARIOS.length),
   };
 };
 
@@ -138,7 +126,7 @@ export const fixAverageGreens = (
     const { phase, demand, dueS, startS } = slot;
     const shortestS = phase.minGreenS + changeOf(phase);
     if (demand.role === 'coordinated') return Math.max(dueS - startS, shortestS);
-    const greenS = running.phases.find(({ number }) => number === phase.number)?.meanGreenS ?? 0;
+    const greenS = running.meanGreensS[slots.indexOf(slot)] ?? 0;
     const meanS = Math.round(10 * greenS) / 10 + changeOf(phase);
     return Math.min(findLongestSplitS(slot), Math.max(shortestS, meanS));
   };

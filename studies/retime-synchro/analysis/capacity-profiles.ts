@@ -52,6 +52,12 @@ export interface ServedTiming extends Timing {
   readonly services: Services;
 }
 
+/** A literal instead of a spread: a search slows down if its timings differ in their hidden class. */
+export const withOffset = (
+  { cycleS, phases, running, services }: ServedTiming,
+  offsetS: number,
+): ServedTiming => ({ cycleS, offsetS, phases, running, services });
+
 /** The part of the lost time that falls at the start of a green. */
 const START_UP_LOSS_S = 2;
 const LEFT_TURN_GAPS = { criticalS: 4.5, followUpS: 2.5 };

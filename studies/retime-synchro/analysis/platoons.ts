@@ -5,7 +5,10 @@
  * nothing.
  */
 
-import { dispersePlatoon } from '../../../machines/signals/coordination/delay-estimate.ts';
+import {
+  dispersePlatoon,
+  shiftPlatoon,
+} from '../../../machines/signals/coordination/delay-estimate.ts';
 import {
   createProfile,
   repeatProfile,
@@ -15,9 +18,10 @@ import {
   dischargeQueue,
 } from '../../../machines/signals/coordination/lane-service.ts';
 import { findCommonCycleS } from '../../../machines/signals/coordination/own-cycle.ts';
+import { createRecentCache } from '../../../protocol/memoise.ts';
 import type { ServedTiming } from './capacity-profiles.ts';
 import { type LaneGroup, sumFlows } from './lane-groups.ts';
-import { type Approach, runsFree, type Signal } from './network.ts';
+import { type Approach, type Feeder, runsFree, type Signal } from './network.ts';
 
 export type Discharges = ReadonlyMap<LaneGroup, Discharge>;
 
@@ -31,6 +35,15 @@ export interface Traffic {
 const PLATOON_SHARE_MAX = 0.9;
 /** Each round carries the platoons at least one signal further. */
 const SETTLING_ROUNDS = 3;
+
+/**
+ * A step of a search changes few inputs, and is usually undone. An unchanged result keeps its
+ * identity, so the approaches downstream find theirs in the cache too.
+ */
+const RECENT_RESULTS = 4;
+const cachePlatoon = createRecentCache<Approach, Float64Array>(RECENT_RESULTS);
+const cacheArrivals = createRecentCache<Approach, Float64Array>(RECENT_RESULTS);
+const cacheDischarge = createRecentCache<LaneGroup, Discharge>(RECENT_RESULTS);
 
 /** The signals of `surroundings` that are not in `timings` are included, but not computed again. */
 export const computeTraffic = (
@@ -62,7 +75,9 @@ export const dischargeApproach = (approach: Approach, traffic: Traffic): Dischar
     discharges.set(
       group,
       arrivals
-        ? dischargeQueue(repeatProfile(service.capacity, arrivals.length), ratio, arrivals)
+        ? cacheDischarge(group, [service.capacity, arrivals], () =>
+            dischargeQueue(repeatProfile(service.capacity, arrivals.length), ratio, arrivals),
+          )
         : service.isolated,
     );
   }
@@ -74,9 +89,10 @@ export const dischargeApproach = (approach: Approach, traffic: Traffic): Dischar
  * signal with a half cycle they span two cycles, because the platoon comes in only one of them.
  */
 export const computeArrivals = (
-  { signal, feeder, groups }: Approach,
+  approach: Approach,
   { timings, discharges }: Traffic,
 ): Float64Array | undefined => {
+  const { signal, feeder, groups } = approach;
   const from = feeder && timings.get(feeder.signal);
   const to = timings.get(signal);
   if (!feeder || !from || !to || findCommonCycleS(from.cycleS, to.cycleS) === undefined)
@@ -86,22 +102,42 @@ export const computeArrivals = (
     (runsFree(signal.controller) || runsFree(feeder.signal.controller))
   )
     return undefined;
-  const inflowVph = sumFlows(feeder.sources);
-  const share = Math.min(PLATOON_SHARE_MAX, inflowVph / sumFlows(groups));
   const profiles = feeder.sources.map(
-    ({ approach, group }) =>
-      (discharges.get(approach)?.get(group) ?? from.services.get(group)?.isolated)?.departures,
+    ({ approach: source, group }) =>
+      (discharges.get(source)?.get(group) ?? from.services.get(group)?.isolated)?.departures,
   );
-  const length = profiles.reduce((longest, one) => Math.max(longest, one?.length ?? 0), 0);
+  const ownS = to.running.cycleS;
+  const cycleS = Math.round(ownS) * Math.max(1, Math.round(measureLongest(profiles) / ownS));
+  const platoon = cachePlatoon(approach, [cycleS, ...profiles], () =>
+    dispersePlatoon(mergeDepartures(feeder, groups, profiles), feeder.travelS, cycleS),
+  );
+  return cacheArrivals(approach, [platoon, from.offsetS - to.offsetS], () =>
+    shiftPlatoon(platoon, feeder.travelS, { from, to: { cycleS, offsetS: to.offsetS } }),
+  );
+};
+
+/** The departures of each source of a feeder. */
+type SourceProfiles = readonly (Float64Array | undefined)[];
+
+const measureLongest = (profiles: SourceProfiles): number =>
+  profiles.reduce((longest, one) => Math.max(longest, one?.length ?? 0), 0);
+
+/** Returns the flow that leaves for `groups` in each second, relative to its mean. */
+const mergeDepartures = (
+  { sources }: Feeder,
+  groups: readonly LaneGroup[],
+  profiles: SourceProfiles,
+): Float64Array => {
+  const inflowVph = sumFlows(sources);
+  const share = Math.min(PLATOON_SHARE_MAX, inflowVph / sumFlows(groups));
+  const length = measureLongest(profiles);
   const leaving = createProfile(length).fill(1 - share);
-  for (const [index, { flowVph }] of feeder.sources.entries()) {
+  for (const [index, { flowVph }] of sources.entries()) {
     const departures = profiles[index];
     if (departures)
       addProfile(leaving, repeatProfile(departures, length), (share * flowVph) / inflowVph);
   }
-  const ownS = to.running.cycleS;
-  const cycleS = Math.round(ownS) * Math.max(1, Math.round(leaving.length / ownS));
-  return dispersePlatoon(leaving, feeder.travelS, { from, to: { cycleS, offsetS: to.offsetS } });
+  return leaving;
 };
 
 const addProfile = (sum: Float64Array, profile: Float64Array, weight: number): void => {

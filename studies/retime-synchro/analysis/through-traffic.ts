@@ -76,8 +76,8 @@ export const listThroughGreens = (stop: ThroughStop, timing: Timing): readonly G
 };
 
 /** Each green is extended through the greens that it runs into. */
-const computeGreens = ({ signal, lamps }: ThroughStop, timing: Timing): GreenWindow[] => {
-  const timetable = buildCycleGreens(buildTimeline({ ...signal.controller, ...timing }), lamps);
+const computeGreens = ({ lamps }: ThroughStop, timing: Timing): GreenWindow[] => {
+  const timetable = buildCycleGreens(buildTimeline(timing), lamps);
   const parts = Object.values(timetable.greens).flat();
   const extend = (fromS: number, lengthS: number): GreenWindow => {
     if (lengthS >= timing.cycleS - ROUNDING_S) return { fromS, lengthS: Number.POSITIVE_INFINITY };
@@ -110,6 +110,7 @@ const measureOverlapS = (stops: readonly ThroughStop[], { timings }: Traffic): n
       for (const { fromS, lengthS } of windows)
         leftS = Math.max(leftS, lengthS - mod(startS - zeroS - fromS, cycleS));
       widthS = Math.min(widthS, leftS);
+      if (widthS <= widestS) break;
     }
     return widthS;
   };

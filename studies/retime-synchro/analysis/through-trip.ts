@@ -10,8 +10,9 @@ import {
 } from '../../../machines/signals/coordination/flow-profile.ts';
 import { computeGreenShare } from '../../../machines/signals/coordination/lane-service.ts';
 import { mod, remainderOf } from '../../../protocol/arithmetic.ts';
-import { memoise } from '../../../protocol/memoise.ts';
+import { createRecentCache, memoise } from '../../../protocol/memoise.ts';
 import type { ThroughStop } from './arterials.ts';
+import type { Service } from './capacity-profiles.ts';
 import { isActuated, type Signal } from './network.ts';
 import { assessApproach } from './performance.ts';
 import { computeArrivals, type Discharges, type Traffic } from './platoons.ts';
@@ -25,18 +26,22 @@ export interface ThroughTrip {
 
 type Lanes = NonNullable<ThroughStop['lanes']>;
 
-/** The probability of leaving a stop line in each second of its signal's local time. */
-interface Platoon {
+/** The vehicles that have passed a stop line, with the delay and the stops that they had there. */
+interface Platoon extends ThroughTrip {
   readonly lanes: Lanes;
+  /** The probability of leaving in each second of the signal's local time. */
   readonly departures: Float64Array;
 }
 
 /** What a vehicle meets that arrives at a stop line in each second of the signal's local time. */
-interface Passage {
-  /** The arrivals of the whole lane group relative to their mean, or undefined if they are even. */
-  readonly arrivals: Float64Array | undefined;
+interface Waits {
   readonly waitsS: Float64Array;
   readonly stoppedShares: Float64Array;
+}
+
+interface Passage extends Waits {
+  /** The arrivals of the whole lane group relative to their mean, or undefined if they are even. */
+  readonly arrivals: Float64Array | undefined;
   /** The delay and the stops of cycle failures, which do not depend on the time of arrival. */
   readonly overflow: ThroughTrip;
 }
@@ -57,35 +62,54 @@ const OWN_PLACE = 1e-6;
 /** The search asks for a trip at every step, and most stop lines are then unchanged. */
 const passages = new WeakMap<Discharges, Passage | undefined>();
 
+/** A trip is also unchanged up to the first stop line that a step affects. */
+const cachePlatoon = createRecentCache<Lanes, Platoon>(2);
+const cacheWaits = createRecentCache<Lanes, Waits>(4);
+
 export const followThroughTrip = (stops: readonly ThroughStop[], traffic: Traffic): ThroughTrip => {
   const trip = { delayS: 0, stops: 0 };
+  const offsetOf = (one: Signal) => traffic.timings.get(one)?.offsetS ?? 0;
   let previous: Platoon | undefined;
   for (const lanes of listStopLines(stops)) {
-    const { signal } = lanes.approach;
+    const { signal, feeder } = lanes.approach;
     const passage = findPassage(lanes, traffic);
     if (!passage) continue;
-    const { waitsS, stoppedShares, overflow } = passage;
-    const { length } = waitsS;
-    const arrivals =
-      (previous && passage.arrivals && carryPlatoon(previous, lanes, { traffic, length })) ??
-      listArrivalShares(passage);
-    const departures = createProfile(length);
-    let delayS = overflow.delayS;
-    let stopped = overflow.stops;
-    for (let k = 0; k < length; k += 1) {
-      const share = arrivals[k] ?? 0;
-      const waitS = waitsS[k] ?? 0;
-      const leaving = remainderOf(k + Math.round(waitS), length);
-      departures[leaving] = (departures[leaving] ?? 0) + share;
-      delayS += share * waitS;
-      stopped += share * (stoppedShares[k] ?? 0);
-    }
-    previous = { lanes, departures };
+    const shiftS = feeder ? offsetOf(feeder.signal) - offsetOf(signal) : 0;
+    const { waitsS, overflow } = passage;
+    previous = cachePlatoon(
+      lanes,
+      [previous, shiftS, waitsS, overflow.delayS, overflow.stops],
+      () => {
+        const { length } = waitsS;
+        const carried =
+          previous && passage.arrivals && carryPlatoon(previous, lanes, { length, shiftS });
+        return passStopLine(lanes, passage, carried ?? listArrivalShares(passage));
+      },
+    );
     if (signal.missingCounts) continue;
-    trip.delayS += delayS;
-    trip.stops += stopped;
+    trip.delayS += previous.delayS;
+    trip.stops += previous.stops;
   }
   return trip;
+};
+
+const passStopLine = (
+  lanes: Lanes,
+  { waitsS, stoppedShares, overflow }: Passage,
+  arrivals: Float64Array,
+): Platoon => {
+  const { length } = waitsS;
+  const departures = createProfile(length);
+  let { delayS, stops } = overflow;
+  for (let k = 0; k < length; k += 1) {
+    const share = arrivals[k] ?? 0;
+    const waitS = waitsS[k] ?? 0;
+    const leaving = remainderOf(k + Math.round(waitS), length);
+    departures[leaving] = (departures[leaving] ?? 0) + share;
+    delayS += share * waitS;
+    stops += share * (stoppedShares[k] ?? 0);
+  }
+  return { lanes, departures, delayS, stops };
 };
 
 /** Returns the arrivals of a vehicle that comes like any other of its lane group. */
@@ -121,12 +145,10 @@ const traceBack = (lines: readonly [Lanes, ...Lanes[]], start: Lanes): Lanes[] |
 const carryPlatoon = (
   platoon: Platoon,
   lanes: Lanes,
-  { traffic, length }: { traffic: Traffic; length: number },
+  { length, shiftS }: { length: number; shiftS: number },
 ): Float64Array | undefined => {
   const { signal, feeder } = lanes.approach;
   if (!feeder || !isFedBy(lanes, platoon.lanes)) return undefined;
-  const offsetOf = (one: Signal) => traffic.timings.get(one)?.offsetS ?? 0;
-  const shiftS = offsetOf(feeder.signal) - offsetOf(signal);
   const arrivals = disperse(platoon.departures, feeder.travelS, { length, shiftS });
   const varies = feeder.signal !== signal && isActuated(signal.controller);
   return varies ? spread(arrivals, ACTUATED_SPREAD_S) : arrivals;
@@ -184,12 +206,27 @@ const findPassage = (lanes: Lanes, traffic: Traffic): Passage | undefined => {
   return passages.get(discharges);
 };
 
-const computePassage = ({ approach, group }: Lanes, traffic: Traffic): Passage | undefined => {
+const computePassage = (lanes: Lanes, traffic: Traffic): Passage | undefined => {
+  const { approach, group } = lanes;
   const timing = traffic.timings.get(approach.signal);
   const service = timing?.services.get(group);
   const performance = assessApproach(approach, traffic).find((one) => one.group === group);
   if (!timing || !service || !performance) return undefined;
   const arrivals = computeArrivals(approach, traffic);
+  const { waitsS, stoppedShares } = cacheWaits(lanes, [service.capacity, arrivals], () =>
+    computeWaits(lanes, service, arrivals),
+  );
+  // A vehicle that a green leaves behind stops again, and loses about a cycle.
+  const delayS = performance.incrementalDelayS;
+  const overflow = { delayS, stops: delayS / timing.running.cycleS };
+  return { arrivals, waitsS, stoppedShares, overflow };
+};
+
+const computeWaits = (
+  { group }: Lanes,
+  service: Service,
+  arrivals: Float64Array | undefined,
+): Waits => {
   const length = arrivals?.length ?? service.capacity.length;
   const waitsS = computeWaitsS(
     repeatProfile(service.capacity, length),
@@ -202,10 +239,7 @@ const computePassage = ({ approach, group }: Lanes, traffic: Traffic): Passage |
     const fullS = (green[k] ?? 0) > 0 ? FULL_STOP_WAIT_S.green : FULL_STOP_WAIT_S.red;
     stoppedShares[k] = Math.min(1, (waitsS[k] ?? 0) / fullS);
   }
-  // A vehicle that a green leaves behind stops again, and loses about a cycle.
-  const delayS = performance.incrementalDelayS;
-  const overflow = { delayS, stops: delayS / timing.running.cycleS };
-  return { arrivals, waitsS, stoppedShares, overflow };
+  return { waitsS, stoppedShares };
 };
 
 /**

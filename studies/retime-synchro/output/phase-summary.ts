@@ -29,8 +29,8 @@ export const summarisePhases = ({ signal, limits, timing, running }: SignalResul
       movements: listMovements(timing.before, phase.number),
       splitS: { before: phase.splitS, after: timed.splitS },
       averageGreenS: {
-        before: running.before.phases[k]?.meanGreenS ?? 0,
-        after: running.after.phases[k]?.meanGreenS ?? 0,
+        before: running.before.meanGreensS[k] ?? 0,
+        after: running.after.meanGreensS[k] ?? 0,
       },
       minimumSplitS: minimumS,
       shortfall: classifyShortfall(limit, timed.splitS),

@@ -9,6 +9,7 @@ import { sumOf } from '../../../protocol/arithmetic.ts';
 import { pluralise } from '../../../runtime/pluralise.ts';
 import { DEFAULT_CYCLES } from '../../retime-sumo/retime.ts';
 import type { CycleRange } from '../../retime-sumo/timing.ts';
+import { withOffset } from '../analysis/capacity-profiles.ts';
 import { hasCloseNeighbour } from '../analysis/link-storage.ts';
 import { HillClimb, type Settled, type SignalSystem, type Timings } from './hill-climb.ts';
 import { listFavoured } from './progression.ts';
@@ -285,10 +286,10 @@ const alignOffsets = ({ tree, existing }: SignalSystem, start: Timings): Timings
   for (const [signal, parent] of tree) {
     const [timing, parentTiming] = [aligned.get(signal), parent && aligned.get(parent)];
     if (!timing || timing === existing.get(signal) || !parent || !parentTiming) continue;
-    aligned.set(signal, {
-      ...timing,
-      offsetS: findBandOffsetS([parent, parentTiming], [signal, timing]),
-    });
+    aligned.set(
+      signal,
+      withOffset(timing, findBandOffsetS([parent, parentTiming], [signal, timing])),
+    );
   }
   return aligned;
 };

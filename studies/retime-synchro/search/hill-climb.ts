@@ -6,7 +6,7 @@ import type { ReportActivity } from '../../../protocol/activity.ts';
 import { sumOf } from '../../../protocol/arithmetic.ts';
 import { assert } from '../../../protocol/assert.ts';
 import type { Arterial } from '../analysis/arterials.ts';
-import type { ServedTiming } from '../analysis/capacity-profiles.ts';
+import { type ServedTiming, withOffset } from '../analysis/capacity-profiles.ts';
 import type { Approach, Signal } from '../analysis/network.ts';
 import { assessApproach, type GroupPerformance } from '../analysis/performance.ts';
 import { computeTraffic, dischargeApproach, type Traffic } from '../analysis/platoons.ts';
@@ -71,9 +71,11 @@ const ORDER_SHIFTS_S = [0, 6, -6, 12, -12, 18, -18];
 const ISOLATED_LOSS_MAX = 1.04;
 
 /** Appends the approaches that the traffic of `approaches` reaches next. */
-const withDownstream = (approaches: readonly Approach[]): Approach[] => [
-  ...new Set([...approaches, ...approaches.flatMap(({ downstream }) => downstream)]),
-];
+const withDownstream = (approaches: readonly Approach[]): Approach[] => {
+  const all = new Set(approaches);
+  for (const { downstream } of approaches) for (const next of downstream) all.add(next);
+  return [...all];
+};
 
 /** Returns the approaches whose platoons enter or leave a set of signals. */
 const findBoundary = (moved: ReadonlySet<Signal>): Approach[] =>
@@ -145,7 +147,7 @@ export class HillClimb {
             const { offsetS } = this.#timingOf(signal);
             return [
               signal,
-              { ...timing, offsetS: offsetS + Math.round(timing.offsetS + byS - offsetS) },
+              withOffset(timing, offsetS + Math.round(timing.offsetS + byS - offsetS)),
             ];
           }),
         );
@@ -336,10 +338,8 @@ export class HillClimb {
 const listPlacements = (timing: ServedTiming, stepS: number): ServedTiming[] =>
   [0, stepS, -stepS].map((byS) => shiftTiming(timing, byS));
 
-export const shiftTiming = (
-  { cycleS, offsetS, phases, running, services }: ServedTiming,
-  byS: number,
-): ServedTiming => ({ cycleS, offsetS: offsetS + byS, phases, running, services });
+export const shiftTiming = (timing: ServedTiming, byS: number): ServedTiming =>
+  withOffset(timing, timing.offsetS + byS);
 
 const repeat = (step: () => boolean): void => {
   for (let count = 0; count < REPEATS_MAX; count += 1) if (!step()) return;

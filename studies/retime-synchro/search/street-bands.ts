@@ -4,7 +4,7 @@ import {
   maximiseBandwidth,
 } from '../../../machines/signals/coordination/bandwidth.ts';
 import type { Arterial, ThroughStop } from '../analysis/arterials.ts';
-import type { ServedTiming } from '../analysis/capacity-profiles.ts';
+import { type ServedTiming, withOffset } from '../analysis/capacity-profiles.ts';
 import type { Signal } from '../analysis/network.ts';
 import { listThroughGreens } from '../analysis/through-traffic.ts';
 
@@ -62,7 +62,7 @@ const alignStreet = ({ routes: [out, back] }: Arterial, timings: Timings, ratio:
   return {
     score: outS + backS,
     timings: new Map(
-      members.map(({ stop, timing }, k) => [stop.signal, { ...timing, offsetS: offsetsS[k] ?? 0 }]),
+      members.map(({ stop, timing }, k) => [stop.signal, withOffset(timing, offsetsS[k] ?? 0)]),
     ),
   };
 };

@@ -33,8 +33,7 @@ const buildRules = memoise((existing: Controller): TimingRules => {
     ...convertController([existing], lamps).description,
     position: [0, 0],
   };
-  const toCycleGreens = (timing: Timing) =>
-    buildCycleGreens(buildTimeline({ ...existing, ...timing }), lamps);
+  const toCycleGreens = (timing: Timing) => buildCycleGreens(buildTimeline(timing), lamps);
   const before = toCycleGreens(existing).greens;
   const check = (timing: Timing) => {
     const timetable = toCycleGreens(timing);

@@ -18,11 +18,11 @@ export const compareGreens = (text: string) => {
     .flatMap((signal) => {
       const { id, control } = signal.controller;
       const row = original.phases.get(id)?.get('actgreen');
-      return serveTiming(signal, signal.controller).running.phases.flatMap(
-        ({ number, meanGreenS }) => {
-          const existingS = original.number(row?.get(`d${number}`));
-          return existingS === undefined ? [] : { id, control, number, meanGreenS, existingS };
-        },
-      );
+      const { phases: running, meanGreensS } = serveTiming(signal, signal.controller).running;
+      return running.flatMap(({ number }, k) => {
+        const meanGreenS = meanGreensS[k] ?? 0;
+        const existingS = original.number(row?.get(`d${number}`));
+        return existingS === undefined ? [] : { id, control, number, meanGreenS, existingS };
+      });
     });
 };
