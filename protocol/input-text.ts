@@ -45,6 +45,14 @@ export class InputDecoder {
     return this.#decode(this.#decoder, bytes, { stream: true });
   }
 
+  /** Decodes a whole file. UTF-8 needs a third of the memory if it is not streamed. */
+  decodeAll(bytes: Uint8Array): string {
+    const decoder = this.#createDecoder(bytes);
+    this.#decoder = decoder;
+    if (decoder.encoding === 'utf-8') return this.#decode(decoder, bytes, { stream: false });
+    return this.write(bytes) + this.end();
+  }
+
   /**
    * Flushes the decoder; call it once, after the last chunk. Throws `EncodingError` if the last
    * character is truncated.
@@ -108,10 +116,7 @@ const countLineBreaks = (text: string): number => {
 };
 
 /** Decodes a whole file. Throws `EncodingError` if the bytes are invalid. */
-export const decodeText = (bytes: Uint8Array): string => {
-  const decoder = new InputDecoder();
-  return decoder.write(bytes) + decoder.end();
-};
+export const decodeText = (bytes: Uint8Array): string => new InputDecoder().decodeAll(bytes);
 
 /** Only this many leading bytes are examined to recognise a file. */
 const HEAD_BYTES = 64 * 1024;

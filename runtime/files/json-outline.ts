@@ -25,8 +25,30 @@ export interface Excess {
 const [QUOTE, BACKSLASH, SLASH, COMMA, COLON, SPACE] = [0x22, 0x5c, 0x2f, 0x2c, 0x3a, 0x20];
 const [OPEN_LIST, CLOSE_LIST, OPEN_OBJECT, CLOSE_OBJECT] = [0x5b, 0x5d, 0x7b, 0x7d];
 
+type Range = [start: number, end: number];
+
+/** A text with more comments and trailing commas is scanned twice, so that refusing it needs no memory. */
+const FIRST_SCAN_RANGES_MAX = 100_000;
+
 export const outlineJson = (text: string, valuesMax: number): Outline | Excess => {
-  const omitted: [start: number, end: number][] = [];
+  let omitted: Range[] = [];
+  const measures = scan(text, valuesMax, (range) => {
+    if (omitted.length < FIRST_SCAN_RANGES_MAX) omitted.push(range);
+  });
+  if ('exceeded' in measures) return measures;
+  if (omitted.length === FIRST_SCAN_RANGES_MAX) {
+    omitted = [];
+    scan(text, valuesMax, (range) => omitted.push(range));
+  }
+  return { ...measures, strictText: omit(text, omitted) };
+};
+
+/** Calls `onOmitted` for each comment and trailing comma. */
+const scan = (
+  text: string,
+  valuesMax: number,
+  onOmitted: (range: Range) => void,
+): Omit<Outline, 'strictText'> | Excess => {
   /** The number of commas so far in each enclosing list or object. */
   const outerCommas: number[] = [];
   let [commas, valueCount, keyCount] = [0, 0, 0];
@@ -53,8 +75,7 @@ export const outlineJson = (text: string, valuesMax: number): Outline | Excess =
     } else if (code === CLOSE_LIST || code === CLOSE_OBJECT) {
       const count = previous === COMMA ? commas : commas + 1;
       if (count > JSON_ENTRIES_MAX) return { exceeded: 'entries', offset: at };
-      if (previous === COMMA && trailingComma >= 0)
-        omitted.push([trailingComma, trailingComma + 1]);
+      if (previous === COMMA && trailingComma >= 0) onOmitted([trailingComma, trailingComma + 1]);
       commas = outerCommas.pop() ?? 0;
       const isTopList = code === CLOSE_LIST && outerCommas.length === 1;
       if (isTopList && text.startsWith('"intersections"', topKey))
@@ -62,14 +83,14 @@ export const outlineJson = (text: string, valuesMax: number): Outline | Excess =
     } else if (code === SLASH) {
       const end = findCommentEnd(text, at);
       if (end === undefined) break;
-      omitted.push([at, end]);
+      onOmitted([at, end]);
       valueCount += 1;
       at = end - 1;
     }
     if (valueCount > valuesMax) return { exceeded: 'values', offset: at };
     if (code !== SLASH) previous = code;
   }
-  return { strictText: omit(text, omitted), keyCount, ...(intersections && { intersections }) };
+  return { keyCount, ...(intersections && { intersections }) };
 };
 
 /** Returns the offset of the closing quote, or the length of the text. */
@@ -94,7 +115,7 @@ const findCommentEnd = (text: string, start: number): number | undefined => {
 };
 
 /** Replaces each range with a space. */
-const omit = (text: string, ranges: [number, number][]): string => {
+const omit = (text: string, ranges: Range[]): string => {
   ranges.sort(([a], [b]) => a - b);
   const pieces = ranges.map(([start], k) => text.slice(ranges[k - 1]?.[1], start));
   return [...pieces, text.slice(ranges.at(-1)?.[1])].join(' ');

@@ -70,9 +70,12 @@ export const EXPANSION_MAX = 250;
 /** Up to this size, a file may expand without limit. */
 export const FREE_EXPANSION_BYTES = 8 * 1024 ** 2;
 
+/** The size of the chunks of a plain file. Each costs a round trip to another thread. */
+const CHUNK_BYTES = 64 * 1024;
+
 /** Refuses a small file that would otherwise take minutes to reach the length limit. */
 async function* unzip(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
-  const unzipper = createUnzip();
+  const unzipper = createUnzip({ chunkSize: CHUNK_BYTES });
   let length = 0;
   // The callback can ignore errors, because they are also thrown when the output is read.
   for await (const bytes of pipeline(chunks, unzipper, () => {})) {

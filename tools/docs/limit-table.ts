@@ -2,7 +2,7 @@
 
 import { ROW_LENGTH_MAX } from '../../formats/csv/records.ts';
 import { UNSORTED_EVENTS_MAX } from '../../formats/event-log/files/event-sorter.ts';
-import { PIPE_MEGABYTES_MAX } from '../../formats/event-log/files/log-file.ts';
+import { PIPE_MEGABYTES_MAX } from '../../formats/event-log/files/pipe-source.ts';
 import * as detectors from '../../formats/event-log/formats/detector-table.ts';
 import * as econolite from '../../formats/event-log/formats/econolite-log.ts';
 import { DEVICES_MAX } from '../../formats/event-log/formats/event-table.ts';

@@ -11,15 +11,13 @@ import {
   type LogSource,
 } from '../formats/log-source.ts';
 import { LogError } from '../log-error.ts';
+import { PIPE_MEGABYTES_MAX, readPipe } from './pipe-source.ts';
 
 /**
  * A compressed log up to this size is decompressed in memory, and a larger one while it is read. A
  * controller's compressed file holds one hour, about 100 kB.
  */
 const IN_MEMORY_BYTES_MAX = DECOMPRESSED_MEGABYTES_MAX * 1024 ** 2;
-/** A pipe can be read only once, so its content is buffered, up to this size. */
-export const PIPE_MEGABYTES_MAX = 1024;
-const PIPE_BLOCK_BYTES = 4 * 1024 ** 2;
 
 type Note = (text: string) => void;
 
@@ -41,31 +39,8 @@ export const createLogOpener = async (
   const source =
     stats.isFile() || stats.isDirectory()
       ? createFileSource(path, stats.size)
-      : createMemorySource(path, await readPipe(path, pipeMegabytesMax));
+      : await readPipe(path, pipeMegabytesMax);
   return async (note) => ({ ...(await decompress(source, note)), codecs });
-};
-
-const readPipe = async (path: string, megabytesMax: number): Promise<Uint8Array> => {
-  const file = await open(path);
-  try {
-    const blocks: Uint8Array[] = [];
-    let block = new Uint8Array();
-    for (let length = 0; length <= megabytesMax * 1024 ** 2; ) {
-      const at = length % PIPE_BLOCK_BYTES;
-      if (at === 0) {
-        block = new Uint8Array(PIPE_BLOCK_BYTES);
-        blocks.push(block);
-      }
-      const { bytesRead } = await file.read(block, at, block.length - at, null);
-      if (bytesRead === 0) return Buffer.concat(blocks, length);
-      length += bytesRead;
-    }
-  } finally {
-    await file.close();
-  }
-  throw new LogError(
-    `${path} exceeds the limit of ${megabytesMax} MB for a pipe; save it as a file first`,
-  );
 };
 
 const decompress = async (source: LogSource, note: Note): Promise<LogSource> => {

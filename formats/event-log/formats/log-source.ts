@@ -39,7 +39,7 @@ export type LogReader = (source: LogSource, context: ReaderContext) => AsyncIter
 
 /** Number of rows or events in a batch. Small batches are garbage-collected while they are young. */
 export const BATCH_LENGTH = 512;
-const CHUNK_BYTES = 64 * 1024;
+export const CHUNK_BYTES = 64 * 1024;
 
 /** Wraps bytes in memory. They are streamed in chunks, so that the readers' limits apply early. */
 export const createMemorySource = (name: string, bytes: Uint8Array): LogSource => ({

@@ -120,3 +120,8 @@ test('a mistake in a long list is reported as it is in a short one', () => {
   expect(listProblems(10)).toMatchObject({ problems: { length: 2 } });
   expect(listProblems(60)).toEqual(listProblems(10));
 });
+
+test('a text with very many comments and trailing commas loses all of them', () => {
+  const text = list(60_000, '[1,/**/]');
+  expect(parseBytes('f', Buffer.from(text), 'status').value).toEqual(Array(60_000).fill([1]));
+});
