@@ -33,7 +33,6 @@ import {
   writeProtectedFiles,
 } from '../../runtime/files/protected-files.ts';
 import { assertWritableFile, makeWritableFolder } from '../../runtime/files/system-errors.ts';
-import { keepHeapSmall } from '../../runtime/io/small-heap.ts';
 import type { CycleRange } from '../../studies/retime-sumo/timing.ts';
 import { buildAnalysisSheet } from '../../studies/retime-synchro/output/analysis-sheet.ts';
 import { renderUtdfReport } from '../../studies/retime-synchro/output/report.ts';
@@ -84,7 +83,6 @@ export const runUtdfRetiming = async (
     throw new OperatorError('--write-counts needs a volume file; add --counts FILE');
   if (options.verify) findSumo('sumo', process.env);
   const name = defaultDistrictName(file);
-  if (options.counts) keepHeapSmall();
   const input = await readSynchroInput(file, options);
   const files = prepareFiles(file, options);
   const { cycle: cycles, minGreen: minGreenS, fitCrossings, breakCoordination, leadLag } = options;

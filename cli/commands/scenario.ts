@@ -12,7 +12,6 @@ import {
 } from '../../formats/synchro/synchro-input.ts';
 import { withWriteErrors } from '../../runtime/files/district-writer.ts';
 import { makeWritableFolder } from '../../runtime/files/system-errors.ts';
-import { keepHeapSmall } from '../../runtime/io/small-heap.ts';
 import { layOutText } from '../../runtime/io/text-layout.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 import { describeUndetectedLanes } from '../../studies/scenario/detector-links.ts';
@@ -59,7 +58,6 @@ greenwave drive main-street/corridor.sumocfg --until 5m`,
   .action(async (file: string, options: Options) => {
     const { fixedTime, pedestrians, output = `${defaultDistrictName(file)}-sumo` } = options;
     await asOperatorError(() => assertNoStreetMap(file));
-    if (options.counts) keepHeapSmall();
     const input = await readSynchroInput(file, options);
     const { tables, ids, peakHour } = input;
     const scenario = await withStudyErrors(file, input, () =>

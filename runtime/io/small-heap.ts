@@ -3,7 +3,7 @@ import { setFlagsFromString } from 'node:v8';
 
 /**
  * Objects start in the young generation, and the old one is collected early. Such small collections
- * are cheaper on one thread. This saves up to 50 MB for event logs, and hundreds for a year of counts.
+ * are cheaper on one thread. This saves up to 50 MB for event logs.
  */
 const V8_FLAGS = [
   '--no-allocation-site-pretenuring',

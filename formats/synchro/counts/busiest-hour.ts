@@ -3,7 +3,6 @@
  * about the street, so completeness ranks above traffic.
  */
 import { sumOf } from '../../../protocol/arithmetic.ts';
-import { groupBy } from '../../../protocol/collections.ts';
 import type { CountedHour } from './counted-hours.ts';
 
 /** What the choice needs of an hour. The hours of a year would take gigabytes with their counts. */
@@ -21,44 +20,80 @@ export interface BusiestHour {
 
 export const sumTotals = (hours: Candidate): number => sumOf(hours.map(({ total }) => total));
 
+/** Lists the hours of each node. Only one node's hours are in memory at a time. */
+type NodeHours = readonly (() => readonly HourTotal[])[];
+
 /** If no single day covers the most nodes, each contributes its busiest day at the same time of day. */
-export const selectBusiestDay = (hours: readonly HourTotal[]): BusiestHour => {
-  const sameDay = selectBusiest(hours, ({ days, minute }) => `${days[0]?.date} ${minute}`);
-  const anyDay = selectBusiest(hours, ({ minute }) => `${minute}`);
+export const selectBusiestDay = (nodes: NodeHours): BusiestHour => {
+  const sameDay = selectBusiest(nodes, ({ days, minute }) => `${days[0]?.date} ${minute}`);
+  const anyDay = selectBusiestMean(nodes);
   return anyDay.peak.length > sameDay.peak.length ? anyDay : sameDay;
 };
 
-export const selectBusiestMean = (means: readonly HourTotal[]): BusiestHour =>
-  selectBusiest(means, ({ minute }) => `${minute}`);
+export const selectBusiestMean = (nodes: NodeHours): BusiestHour =>
+  selectBusiest(nodes, ({ minute }) => `${minute}`);
+
+type KeyOf = (hour: HourTotal) => string;
+
+/** The sums over the hours of one candidate. */
+interface Score {
+  readonly key: string;
+  nodes: number;
+  typicalNodes: number;
+  total: number;
+  /** The traffic above that of the peak, at the nodes of the peak. */
+  excess: number;
+}
+
+const compareCompleteness = (a: Score, b: Score): number =>
+  b.nodes - a.nodes || b.typicalNodes - a.typicalNodes;
+
+/** Returns a node's busiest hour for each key. */
+const indexBusiest = (hours: readonly HourTotal[], keyOf: KeyOf): Map<string, HourTotal> => {
+  const busiest = new Map<string, HourTotal>();
+  for (const hour of hours) {
+    const key = keyOf(hour);
+    if (hour.total > (busiest.get(key)?.total ?? -1)) busiest.set(key, hour);
+  }
+  return busiest;
+};
+
+const scoreCandidates = (nodes: NodeHours, keyOf: KeyOf): Score[] => {
+  const scores = new Map<string, Score>();
+  for (const listHours of nodes) {
+    const hours = listHours();
+    const mostDays = hours.reduce((most, { days }) => Math.max(most, days.length), 0);
+    for (const [key, { days, total }] of indexBusiest(hours, keyOf)) {
+      const score = scores.get(key) ?? { key, nodes: 0, typicalNodes: 0, total: 0, excess: 0 };
+      scores.set(key, score);
+      score.nodes += 1;
+      // A gap on one day must not move the peak, so half of a node's days suffice for its mean.
+      if (2 * days.length >= mostDays) score.typicalNodes += 1;
+      score.total += total;
+    }
+  }
+  return [...scores.values()];
+};
 
 /** Hours with the same key form a candidate, to which each node contributes its busiest. */
-const selectBusiest = (
-  hours: readonly HourTotal[],
-  keyOf: (hour: HourTotal) => string,
-): BusiestHour => {
-  const candidates = [...groupBy(hours, keyOf).values()].map((same) =>
-    [...groupBy(same, ({ node }) => node).values()].map((own) =>
-      own.reduce((a, b) => (b.total > a.total ? b : a)),
-    ),
-  );
-  const mostDays = new Map<string, number>();
-  for (const { node, days } of hours)
-    mostDays.set(node, Math.max(days.length, mostDays.get(node) ?? 0));
-  // A gap on one day must not move the peak, so half of a node's days suffice for its mean.
-  const countTypical = (some: Candidate) =>
-    some.filter(({ node, days }) => 2 * days.length >= (mostDays.get(node) ?? 0)).length;
-  const compareCompleteness = (a: Candidate, b: Candidate) =>
-    b.length - a.length || countTypical(b) - countTypical(a);
-  const [peak = []] = candidates.toSorted(
-    (a, b) => compareCompleteness(a, b) || sumTotals(b) - sumTotals(a),
-  );
-  const peakTotals = new Map(peak.map(({ node, total }) => [node, total]));
-  const measureExcess = (some: Candidate) =>
-    sumOf(some.map(({ node, total }) => total - (peakTotals.get(node) ?? 0)));
-  const [busier = []] = candidates
-    .filter((one) => compareCompleteness(peak, one) < 0)
-    .map((one) => one.filter(({ node }) => peakTotals.has(node)))
-    .filter((one) => measureExcess(one) > 0)
-    .sort((a, b) => measureExcess(b) - measureExcess(a));
-  return { peak, busier };
+const selectBusiest = (nodes: NodeHours, keyOf: KeyOf): BusiestHour => {
+  const scores = scoreCandidates(nodes, keyOf);
+  const [best] = scores.toSorted((a, b) => compareCompleteness(a, b) || b.total - a.total);
+  if (!best) return { peak: [], busier: [] };
+  const rivals = scores.filter((score) => compareCompleteness(best, score) < 0);
+  const atPeak = nodes.flatMap((listHours) => {
+    const busiest = indexBusiest(listHours(), keyOf);
+    const hour = busiest.get(best.key);
+    if (!hour) return [];
+    for (const rival of rivals)
+      rival.excess += (busiest.get(rival.key)?.total ?? hour.total) - hour.total;
+    return { hour, listHours };
+  });
+  const [rival] = rivals.filter(({ excess }) => excess > 0).sort((a, b) => b.excess - a.excess);
+  return {
+    peak: atPeak.map(({ hour }) => hour),
+    busier: rival
+      ? atPeak.flatMap(({ listHours }) => indexBusiest(listHours(), keyOf).get(rival.key) ?? [])
+      : [],
+  };
 };

@@ -52,19 +52,44 @@ const listReadings = (text: string): (Date | undefined)[] => {
   return [toDate(third, first, second), toDate(third, second, first)];
 };
 
+/** Returns the orders of day and month for which some date has no other reading. */
+const findOrders = (dates: Iterable<string>) => {
+  const readings = [...new Set(dates)].map(listReadings).filter(({ length }) => length > 1);
+  return {
+    isMonthFirst: readings.some(([month, day]) => month && !day),
+    isDayFirst: readings.some(([month, day]) => !month && day),
+  };
+};
+
+/** Returns a warning if a date has two readings, and the other dates do not decide between them. */
+export const describeGuessedOrder = (
+  dates: readonly string[],
+  readDate: DateReader,
+): string | undefined => {
+  const { isMonthFirst, isDayFirst } = findOrders(dates);
+  const date = dates.find((one) => isAmbiguous(listReadings(one)));
+  if (date === undefined || isMonthFirst !== isDayFirst) return undefined;
+  const { iso } = readDate(date);
+  return `“${date}” was read as ${iso} (${isDayFirst ? 'day' : 'month'} first); if that is wrong, write dates in the format ${iso}`;
+};
+
+const isAmbiguous = ([one, other]: readonly (Date | undefined)[]): boolean =>
+  one !== undefined && other !== undefined && one.getTime() !== other.getTime();
+
 /**
  * The reader returns the same object for all spellings of a day. The month comes first, unless one of
  * `dates` exists only with the day first.
  */
 export const createDateReader = (dates: Iterable<string>): DateReader => {
-  const isDayFirst = [...new Set(dates)].map(listReadings).some(([month, day]) => !month && day);
+  const { isDayFirst } = findOrders(dates);
   const read = (date: string): CountDay => {
     const readings = listReadings(date).filter((one) => one !== undefined);
     const day = readings.at(isDayFirst ? -1 : 0);
     if (!day) return { date, iso: undefined, weekday: undefined, label: date };
     const weekday = WEEKDAYS[day.getUTCDay()];
-    const isAmbiguous = readings.some((one) => one.getTime() !== day.getTime());
-    const reading = isAmbiguous ? ` (${day.getUTCDate()} ${MONTHS[day.getUTCMonth()]})` : '';
+    const reading = isAmbiguous(readings)
+      ? ` (${day.getUTCDate()} ${MONTHS[day.getUTCMonth()]})`
+      : '';
     return {
       date,
       iso: day.toISOString().slice(0, 10),

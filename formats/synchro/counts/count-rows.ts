@@ -2,7 +2,7 @@
  * Stores the rows of a volume file as packed integers. A year at 40 signals has 1.4 million rows, and
  * an object with a map for each would take 1 GB.
  */
-import { appendTo } from '../../../protocol/collections.ts';
+import { type Cursor, PackedIntegers } from './packed-integers.ts';
 
 /** One interval at one node. */
 export interface CountStart {
@@ -27,7 +27,7 @@ export interface CountRow extends CountStart {
 export const NOT_COUNTED = -1;
 
 /** Numbers the distinct values of a column. */
-class Dictionary<Value> {
+export class Dictionary<Value> {
   readonly values: Value[] = [];
   readonly #indexes = new Map<Value, number>();
 
@@ -38,20 +38,14 @@ class Dictionary<Value> {
   }
 }
 
-/** The positions within a row. The counts of its movements follow. */
-const FIELD = { line: 0, node: 1, date: 2, minute: 3, movements: 4, counts: 5 };
-
-/** The integers are stored in blocks of this length, so that growing copies none. */
-const BLOCK_LENGTH = 2 ** 16;
-
 export class CountRows {
   readonly #nodes = new Dictionary<string>();
   readonly #dates = new Dictionary<string>();
   readonly #movements = new Dictionary<readonly string[]>();
+  /** A row is its node, date, minute, line and list of movements, and then each count plus one. */
+  readonly #integers = new PackedIntegers();
   /** The positions of each node's rows. */
-  readonly #positions = new Map<string, number[]>();
-  readonly #blocks: Int32Array[] = [];
-  #length = 0;
+  readonly #positions = new Map<string, PackedIntegers>();
 
   /** In the order of the file, like `dates`. */
   get nodes(): readonly string[] {
@@ -68,61 +62,52 @@ export class CountRows {
     movements: readonly string[],
     counts: readonly number[],
   ): void {
-    appendTo(this.#positions, row.node, this.#length);
+    const positions = this.#positions.get(row.node) ?? new PackedIntegers();
+    this.#positions.set(row.node, positions);
+    positions.append(this.#integers.end);
     const [node, date] = [this.#nodes.indexOf(row.node), this.#dates.indexOf(row.date)];
-    for (const value of [row.line, node, date, row.minute, this.#movements.indexOf(movements)])
-      this.#append(value);
-    for (const count of counts) this.#append(count);
+    for (const value of [node, date, row.minute, row.line, this.#movements.indexOf(movements)])
+      this.#integers.append(value);
+    for (const count of counts) this.#integers.append(count - NOT_COUNTED);
   }
 
   /** Yields the start of every row, in the order of the file. */
   *starts(): Generator<CountStart> {
-    for (let at = 0; at < this.#length; at += FIELD.counts + this.#readMovements(at).length)
-      yield this.#readStart(at);
+    for (const cursor = { at: 0 }; cursor.at < this.#integers.end; ) {
+      yield this.#readStart(cursor);
+      this.#visitCounts(cursor, () => {});
+    }
   }
 
   listStarts(node: string): CountStart[] {
-    return (this.#positions.get(node) ?? []).map((at) => this.#readStart(at));
+    return Array.from(this.#positions.get(node) ?? [], (at) => this.#readStart({ at }));
   }
 
   /** Returns the rows of a node on the chosen dates. Their counts stay packed. */
   listRows(node: string, isChosen: (date: string) => boolean): CountRow[] {
-    return (this.#positions.get(node) ?? []).flatMap((at) => {
-      const { date, minute } = this.#readStart(at);
+    return [...(this.#positions.get(node) ?? [])].flatMap((start) => {
+      const cursor = { at: start };
+      const { date, minute, line } = this.#readStart(cursor);
       if (!isChosen(date)) return [];
-      const counts: Counts = { forEach: (visit) => this.#visitCounts(at, visit) };
-      return { line: this.#read(at + FIELD.line), node, date, minute, counts };
+      const { at } = cursor;
+      const counts: Counts = { forEach: (visit) => this.#visitCounts({ at }, visit) };
+      return { line, node, date, minute, counts };
     });
   }
 
-  #append(value: number): void {
-    const index = Math.floor(this.#length / BLOCK_LENGTH);
-    const block = this.#blocks[index] ?? new Int32Array(BLOCK_LENGTH);
-    this.#blocks[index] = block;
-    block[this.#length % BLOCK_LENGTH] = value;
-    this.#length += 1;
-  }
-
-  #read(at: number): number {
-    return this.#blocks[Math.floor(at / BLOCK_LENGTH)]?.[at % BLOCK_LENGTH] ?? 0;
-  }
-
-  #visitCounts(at: number, visit: (count: number, key: string) => void): void {
-    this.#readMovements(at).forEach((key, k) => {
-      const count = this.#read(at + FIELD.counts + k);
-      if (count !== NOT_COUNTED) visit(count, key);
-    });
-  }
-
-  #readMovements(at: number): readonly string[] {
-    return this.#movements.values[this.#read(at + FIELD.movements)] ?? [];
-  }
-
-  #readStart(at: number): CountStart {
+  #readStart(cursor: Cursor): Omit<CountRow, 'counts'> {
     return {
-      node: this.nodes[this.#read(at + FIELD.node)] ?? '',
-      date: this.dates[this.#read(at + FIELD.date)] ?? '',
-      minute: this.#read(at + FIELD.minute),
+      node: this.nodes[this.#integers.read(cursor)] ?? '',
+      date: this.dates[this.#integers.read(cursor)] ?? '',
+      minute: this.#integers.read(cursor),
+      line: this.#integers.read(cursor),
     };
+  }
+
+  #visitCounts(cursor: Cursor, visit: (count: number, key: string) => void): void {
+    for (const key of this.#movements.values[this.#integers.read(cursor)] ?? []) {
+      const count = this.#integers.read(cursor) + NOT_COUNTED;
+      if (count !== NOT_COUNTED) visit(count, key);
+    }
   }
 }

@@ -2,10 +2,11 @@
  * Reduces volume files to the hours among which the peak is chosen. Only one node's rows are
  * unpacked at a time, so that a year of counts fits into memory.
  */
-import { appendTo } from '../../../protocol/collections.ts';
+import { groupBy } from '../../../protocol/collections.ts';
 import type { Warn } from '../utdf/cells.ts';
 import type { HourTotal } from './busiest-hour.ts';
 import { type CountDay, type DateReader, namesWeekdays } from './count-dates.ts';
+import { Dictionary } from './count-rows.ts';
 import {
   addCounts,
   averageDays,
@@ -13,15 +14,14 @@ import {
   type DayHour,
   listCountedHours,
 } from './counted-hours.ts';
+import { PackedIntegers } from './packed-integers.ts';
 import { omitRecounted, selectTypicalHours } from './typical-hours.ts';
 import type { VolumeFile } from './volume-file.ts';
 
 export interface NodeCounts {
-  /** The chosen days on which the node has any row. */
-  readonly days: ReadonlySet<CountDay>;
-  /** For each start of an hour, the days on which that hour is complete. */
-  readonly completeDays: ReadonlyMap<number, readonly CountDay[]>;
-  readonly candidates: readonly HourTotal[];
+  /** For each start of a candidate, the chosen days on which the node has rows, but not that whole hour. */
+  readonly lackingDays: ReadonlyMap<number, readonly CountDay[]>;
+  readonly listCandidates: () => readonly HourTotal[];
   /** Returns one of the candidates with its counts. */
   readonly expand: (candidate: HourTotal) => CountedHour | undefined;
 }
@@ -50,40 +50,56 @@ const selectHours = (hours: readonly DayHour[], days: readonly string[] | undefi
   return days.every(namesWeekdays) ? omitRecounted(hours) : hours;
 };
 
-const keepMeans = (means: readonly CountedHour[]): Pick<NodeCounts, 'candidates' | 'expand'> => ({
-  candidates: means,
+type Candidates = Pick<NodeCounts, 'listCandidates' | 'expand'>;
+
+const keepMeans = (means: readonly CountedHour[]): Candidates => ({
+  listCandidates: () => means,
   expand: (candidate) => means.find((mean) => mean === candidate),
 });
 
-const toTotals = (hours: readonly DayHour[]): HourTotal[] => {
-  // The hours of one day share its list.
-  const lists = new Map(hours.map(({ days }) => [days[0], days]));
-  return hours.map(({ node, minute, total, days }) => {
-    return { node, minute, total, days: lists.get(days[0]) ?? days };
-  });
+/** Returns a function that unpacks the totals again. */
+const packTotals = (node: string, hours: readonly DayHour[]): (() => HourTotal[]) => {
+  const dictionary = new Dictionary<CountDay | undefined>();
+  const integers = new PackedIntegers();
+  for (const { days, minute, total } of hours)
+    for (const value of [dictionary.indexOf(days[0]), minute, total]) integers.append(value);
+  const dayLists = dictionary.values.map((day) => (day ? [day] : []));
+  return () => {
+    const totals: HourTotal[] = [];
+    for (const cursor = { at: 0 }; cursor.at < integers.end; ) {
+      const days = dayLists[integers.read(cursor)] ?? [];
+      totals.push({ node, days, minute: integers.read(cursor), total: integers.read(cursor) });
+    }
+    return totals;
+  };
 };
 
 /** The counts of the one hour that is chosen are added up again. */
-const keepTotals = (candidates: readonly HourTotal[], selection: Selection) => ({
-  candidates,
-  expand: ({ node, minute, days }: HourTotal) => {
+const keepTotals = (listCandidates: () => HourTotal[], selection: Selection): Candidates => ({
+  listCandidates,
+  expand: ({ node, minute, days }) => {
     const intervals = listIntervals(node, { ...selection, chosen: new Set(days) });
     const hour = listCountedHours(intervals, () => {}).find((one) => one.minute === minute);
     return hour && { ...hour, counts: addCounts(hour.parts) };
   },
 });
 
+const findLackingDays = (days: readonly CountDay[], hours: readonly DayHour[]) =>
+  new Map(
+    [...groupBy(hours, ({ minute }) => minute)].map(([minute, same]) => {
+      const complete = new Set(same.map((hour) => hour.days[0]));
+      return [minute, days.filter((day) => !complete.has(day))];
+    }),
+  );
+
 export const readNodeCounts = (node: string, selection: Selection, warn: Warn): NodeCounts => {
   const { choices, isInPeriod } = selection;
   const intervals = listIntervals(node, selection);
   const hours = listCountedHours(intervals, warn).filter(({ minute }) => isInPeriod(minute));
-  const completeDays = new Map<number, CountDay[]>();
-  for (const { minute, days } of hours) for (const day of days) appendTo(completeDays, minute, day);
   return {
-    days: new Set(intervals.map(({ day }) => day)),
-    completeDays,
+    lackingDays: findLackingDays([...new Set(intervals.map(({ day }) => day))], hours),
     ...(choices === 'busiest'
-      ? keepTotals(toTotals(hours), selection)
+      ? keepTotals(packTotals(node, hours), selection)
       : keepMeans(averageDays(selectHours(hours, choices)))),
   };
 };

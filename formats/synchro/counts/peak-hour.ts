@@ -15,7 +15,13 @@ import {
   selectBusiestMean,
   sumTotals,
 } from './busiest-hour.ts';
-import { type CountDay, chooseDays, createDateReader, type DateReader } from './count-dates.ts';
+import {
+  type CountDay,
+  chooseDays,
+  createDateReader,
+  type DateReader,
+  describeGuessedOrder,
+} from './count-dates.ts';
 import type { CountStart } from './count-rows.ts';
 import type { CountedHour } from './counted-hours.ts';
 import { readNodeCounts } from './node-counts.ts';
@@ -92,7 +98,10 @@ export const applyPeakHour = (
 ): { tables: Tables; peakHour: PeakHour; unmatchedCounts: UnmatchedCount[] } => {
   const isBusiest = choices?.join().toLowerCase() === 'busiest';
   const days = isBusiest ? undefined : choices;
-  const readDate = createDateReader(files.flatMap(({ rows }) => rows.dates));
+  const dates = files.flatMap(({ rows }) => rows.dates);
+  const readDate = createDateReader(dates);
+  const guess = describeGuessedOrder(dates, readDate);
+  if (guess) warn({ place: 'counts', message: guess });
   const counted = sortDays(files.flatMap((file) => listDays(file, { nodes, readDate })));
   const chosen =
     days && counted.length > 0 ? chooseDays(counted, days, readDate) : new Set(counted);
@@ -110,7 +119,7 @@ export const applyPeakHour = (
       readNodeCounts(node, { ...selection, choices: isBusiest ? 'busiest' : days }, warnOfGap),
     ]),
   );
-  const candidates = [...byNode.values()].flatMap((one) => one.candidates);
+  const candidates = [...byNode.values()].map((one) => one.listCandidates);
   const { peak: totals, busier } = (isBusiest ? selectBusiestDay : selectBusiestMean)(candidates);
   const peak = totals.flatMap((hour) => byNode.get(hour.node)?.expand(hour) ?? []);
   const minute = peak[0]?.minute;
@@ -133,9 +142,9 @@ export const applyPeakHour = (
       continue;
     }
     lanes.set(node, substituteCounts(tables, hour, report));
-    const own = sortDays([...(byNode.get(node)?.days ?? [])]);
-    const complete = byNode.get(node)?.completeDays.get(minute) ?? [];
-    const lacking = own.filter((day) => !complete.includes(day)).map(({ label }) => label);
+    const lacking = sortDays(byNode.get(node)?.lackingDays.get(minute) ?? []).map(
+      ({ label }) => label,
+    );
     if (days && lacking.length > 0)
       report(
         `the mean omits the days without complete counts for the peak hour: ${formatList(lacking)}`,

@@ -1,6 +1,7 @@
 /** Counts in several files and of several days, and the Synchro file that has them. */
 import { describe, expect, test } from 'vitest';
 import { createDateReader } from '../../../formats/synchro/counts/count-dates.ts';
+import { addCounts } from '../../../formats/synchro/counts/counted-hours.ts';
 import { applyPeakHour, describePeakHour } from '../../../formats/synchro/counts/peak-hour.ts';
 import { parseVolumeFile } from '../../../formats/synchro/counts/volume-file.ts';
 import { parseSynchroInput } from '../../../formats/synchro/synchro-input.ts';
@@ -64,6 +65,24 @@ describe('dates', () => {
   ])('the first of %j is named %s', (dates, label) => {
     expect(dates.map(createDateReader(dates))[0]?.label).toBe(label);
   });
+
+  test.each([
+    [['6/10/2026'], '“6/10/2026” was read as 2026-06-10 (month first)'],
+    [['10/13/2026', '10/6/2026', '14/10/2026'], '“10/6/2026” was read as 2026-06-10 (day first)'],
+    [['6/10/2026', '13/10/2026'], undefined],
+    [['10/6/2026', '10/13/2026'], undefined],
+    [['6/6/2026', '6.10.2026'], undefined],
+  ])('%j causes the warning %s', (dates, warning) => {
+    const { warnings } = apply(dates.map((date) => `${HEADER}\n${hour(date, 1, '100,10')}`));
+    expect(/“.*first\)/.exec(warnings)?.[0]).toBe(warning);
+  });
+});
+
+test.each([0, 126, 127, 16_383, 100_000])('a count of %i is stored exactly', (count) => {
+  const { rows } = parseVolumeFile(`${HEADER}\n${hour('10/13/2026', 1, `${count},`)}`);
+  const last = rows.listRows('1', () => true).at(-1);
+  expect(last).toMatchObject({ line: 5, minute: 765, date: '10/13/2026' });
+  expect(addCounts(last ? [last.counts] : [])).toEqual(new Map([['ebt', count]]));
 });
 
 describe('several days', () => {
