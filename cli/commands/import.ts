@@ -246,7 +246,9 @@ const importFile = async (
           'always read as right-hand traffic; remove the option',
       );
     }
-    return importSynchro(file, options);
+    return withProgress(`reading ${file}`, (onProgress) =>
+      importSynchro(file, { ...options, onProgress }),
+    );
   }
   if (planFiles.length > 0) throw notUtdfError(file);
   const [option] = SYNCHRO_OPTIONS.find(([, key]) => options[key] !== undefined) ?? [];

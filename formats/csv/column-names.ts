@@ -1,8 +1,8 @@
 /** Compares the names of columns and rows, as spreadsheets, databases and people spell them. */
 
-/** Converts a name to lower case and to standard letters, and removes everything except letters and digits. */
+/** Converts a name to lower case and to standard letters without accents, and removes everything except letters and digits. */
 export const normaliseName = (name: string): string =>
   name
-    .normalize('NFKC')
+    .normalize('NFKD')
     .toLowerCase()
     .replace(/[^\p{L}\p{N}]/gu, '');

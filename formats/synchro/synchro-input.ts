@@ -162,10 +162,12 @@ export const readSynchroInput = async (
       `${period ? '--period' : '--days'} selects from a volume file; add --counts FILE`,
     );
   }
+  const warnings: Warning[] = [];
+  const warn = (warning: Warning) => void warnings.push(warning);
   const input = await withImportErrors(file, [SynchroError], async () =>
-    parseSynchroInput(await readUtdfText(file), options),
+    parseSynchroInput(await readUtdfText(file, warn), options),
   );
-  const warnings = [...input.warnings];
+  input.warnings.forEach(warn);
   if (!counts.includes(file) && isVolumeFile(input.text)) {
     const message = 'its table of counts is not used; to use it, name the file with --counts too';
     warnings.push({ place: file, message });
@@ -180,7 +182,7 @@ export const readSynchroInput = async (
   warnings.unshift(...files.flatMap((one) => one.warnings));
   const source = `${file} with ${formatList(counts)}`;
   const counted = await withImportErrors(source, [SynchroError], async () =>
-    applyPeakHour(input.tables, { files, nodes, period, days }, (one) => warnings.push(one)),
+    applyPeakHour(input.tables, { files, nodes, period, days }, warn),
   );
   return { ...input, ...counted, warnings };
 };

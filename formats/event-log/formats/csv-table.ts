@@ -4,7 +4,7 @@
  */
 
 import { pluralise } from '../../../runtime/pluralise.ts';
-import { createCsvDecoder } from '../../csv/code-page.ts';
+import { createCsvDecoder, type WarnOfGuess } from '../../csv/code-page.ts';
 import { type CsvRecord, RecordJoiner, ROW_LENGTH_MAX, splitRecords } from '../../csv/records.ts';
 import { LogError } from '../log-error.ts';
 import { formatCount } from '../message-text.ts';
@@ -32,8 +32,9 @@ export const readCsvTable: TableReader = async function* (source, spec, reporter
   let isDecoded = false;
   let lastRow = 0;
   const findHeader = createHeaderFinder(source.name, spec);
+  const warnOfGuess = (message: string) => reporter.note(`${source.name}: ${message}`);
   if (spec.checkRowCount) await countRows(source, spec.checkRowCount);
-  for await (const batch of readRows(source)) {
+  for await (const batch of readRows(source, warnOfGuess)) {
     assertRowsContinue(source.name, lastRow, batch.first);
     if (!layout) isDecoded ||= batch.lines.some(isDecoderHeader);
     let lines = isDecoded ? batch.lines.filter((line) => !isDecoderHeader(line)) : batch.lines;
@@ -65,12 +66,13 @@ const countRows = async (source: LogSource, check: (count: number) => void): Pro
 
 const isDecoderHeader = ({ text }: CsvRecord): boolean => DECODER_HEADER.test(text);
 
-const readCsvLines = (source: LogSource) => readLines(source, ROW_LENGTH_MAX, createCsvDecoder());
+const readCsvLines = (source: LogSource, warn?: WarnOfGuess) =>
+  readLines(source, ROW_LENGTH_MAX, createCsvDecoder(warn));
 
 /** Yields the records that have content. */
-async function* readRows(source: LogSource) {
+async function* readRows(source: LogSource, warn: WarnOfGuess) {
   const joiner = new RecordJoiner(lineErrorsOf(source));
-  for await (const batch of readCsvLines(source))
+  for await (const batch of readCsvLines(source, warn))
     yield { ...batch, lines: joiner.write(batch).filter(({ text }) => !isDecoration(text)) };
   joiner.end();
 }

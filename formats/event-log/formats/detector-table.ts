@@ -85,8 +85,24 @@ export const readDetectorTable = async (
     count += batch.rows.length;
     checkRowCount(count);
   }
-  if (count === 0) throw new LogError(`${source.name} lists no detectors`);
-  return { name: source.name, format, batches };
+  const detectors = omitTotals(batches, reporter);
+  if (detectors.length === 0) throw new LogError(`${source.name} lists no detectors`);
+  return { name: source.name, format, batches: detectors };
+};
+
+const isTotalLabel = (cell: unknown): boolean =>
+  /^((grand )?totals?|sum):?$/i.test(formatCell(cell));
+
+/** Omits empty batches, and the row of totals that a spreadsheet adds below a table. */
+const omitTotals = (batches: readonly RowBatch[], { describe }: Reporter): RowBatch[] => {
+  const filled = batches.filter(({ rows }) => rows.length > 0);
+  const last = filled.at(-1);
+  const cells = last?.rows.at(-1) ?? [];
+  const isDetector = cells.some((cell) => parsePurposes(cell).length > 0);
+  if (!last || isDetector || !cells.some(isTotalLabel)) return filled;
+  describe?.('skipped a row of totals');
+  const rows = last.rows.slice(0, -1);
+  return rows.length > 0 ? filled.with(-1, { ...last, rows }) : filled.slice(0, -1);
 };
 
 /** Returns the values of all columns that could hold the device id. */

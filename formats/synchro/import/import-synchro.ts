@@ -10,7 +10,7 @@ import {
   validateImport,
   withImportErrors,
 } from '../../import/import-result.ts';
-import type { ImportedDistrict } from '../../import/imported-district.ts';
+import type { ImportedDistrict, Warning } from '../../import/imported-district.ts';
 import { isStreetMap } from '../../import/map-format.ts';
 import { readControllers } from '../utdf/controller-reader.ts';
 import { listingAllDefects } from '../utdf/defects.ts';
@@ -39,6 +39,8 @@ export interface SynchroImportOptions {
   readonly timeZone?: string | undefined;
   /** When each plan starts, as rows of days, time and plan, such as `mon-fri 07:00 am`. */
   readonly timetable?: readonly string[] | undefined;
+  /** Called repeatedly with the current activity, such as `converting signal 12 of 400`. */
+  readonly onProgress?: ((activity: string) => void) | undefined;
 }
 
 /**
@@ -61,7 +63,13 @@ export const importSynchro = async (
   file: string,
   options: SynchroImportOptions = {},
 ): Promise<ImportResult> => {
-  const { name = defaultDistrictName(file), plan, timeZone, timetable: rows = [] } = options;
+  const {
+    name = defaultDistrictName(file),
+    plan,
+    timeZone,
+    timetable: rows = [],
+    onProgress,
+  } = options;
   assertPlanOptions(options);
   const zoneProblem = timeZone === undefined ? undefined : checkTimeZone(timeZone);
   if (zoneProblem) throw new OperatorError(zoneProblem);
@@ -70,7 +78,7 @@ export const importSynchro = async (
   const hasOptions = isSelective(options) || timeZone !== undefined || rows.length > 0;
   const plans = (hasOptions ? nameAfterDirectories : nameAfterFiles)([first, ...later]);
   const imported = await withImportErrors(file, [SynchroError], async () =>
-    importFileTables(first.tables, { name, plan, plans, isScheduled: rows.length > 0 }),
+    importFileTables(first.tables, { name, plan, plans, isScheduled: rows.length > 0, onProgress }),
   );
   const timetable = rows.length > 0 ? parseSchedule(rows, plans, imported) : undefined;
   const remedy = 'add --time-zone, such as --time-zone America/Phoenix';
@@ -81,6 +89,7 @@ export const importSynchro = async (
     ...(timeZone !== undefined && { timeZone }),
     ...(timetable && { timetable }),
   };
+  onProgress?.('validating the district');
   return validateImport(file, {
     ...imported,
     district,
@@ -142,8 +151,9 @@ const isSelective = ({ street = [], signals = [] }: SynchroImportOptions): boole
 const readFiles = async (file: string, options: SynchroImportOptions) => {
   const { plan, planFiles = [], street: streets, signals } = options;
   const selection = isSelective(options) ? { streets, signals } : undefined;
+  const guesses: Warning[] = [];
   const { tables, warnings, chosen } = await withImportErrors(file, [SynchroError], async () => {
-    const original = readTables(await readUtdfText(file), plan);
+    const original = readTables(await readUtdfText(file, (guess) => guesses.push(guess)), plan);
     if (!selection) return { tables: original, warnings: [], chosen: [] };
     const found = chooseSignals(original, selection);
     return { ...keepSignals(original, found), chosen: found };
@@ -154,7 +164,7 @@ const readFiles = async (file: string, options: SynchroImportOptions) => {
       : original;
   const later: PlanFile[] = [];
   for (const path of planFiles) later.push({ path, tables: await readLaterTables(path, reduce) });
-  return { first: { path: file, tables }, later, warnings };
+  return { first: { path: file, tables }, later, warnings: [...guesses, ...warnings] };
 };
 
 const readLaterTables = async (

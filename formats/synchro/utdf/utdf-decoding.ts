@@ -1,9 +1,10 @@
 /** Decodes a UTDF file or a volume file within their limits, for the commands and the web UI. */
 import { MEGABYTE } from '../../../protocol/district/file-limits.ts';
-import { EncodingError } from '../../../protocol/input-text.ts';
-import { createCsvDecoder } from '../../csv/code-page.ts';
+import { EncodingError, InputDecoder } from '../../../protocol/input-text.ts';
+import { detectCodePage, type WarnOfGuess } from '../../csv/code-page.ts';
 import { LineSplitter } from '../../csv/lines.ts';
 import { ROW_LENGTH_MAX } from '../../csv/records.ts';
+import { ByteList } from './byte-list.ts';
 import { createLineError, SynchroError } from './tables.ts';
 
 /** A city with 1,000 signals has 10 MB. A year of 15-minute counts at 40 signals has 75 MB. */
@@ -11,6 +12,8 @@ export const UTDF_BYTES_MAX = 128 * MEGABYTE;
 /** That year has 1.4 million lines. */
 export const UTDF_LINES_MAX = 3_000_000;
 const REMEDY = 'check that this is the right file, or export fewer signals or days';
+/** All code pages have the same line breaks, so the choice can wait for the names of the whole file. */
+const ANY_CODE_PAGE = 'windows-1252';
 
 export interface UtdfText {
   /** Can be read once. Only the bytes are held, which do not enlarge the JavaScript heap. */
@@ -18,22 +21,23 @@ export interface UtdfText {
   readonly encoding: string;
 }
 
-function* decodeChunks(content: Uint8Array[], encoding: string): Generator<string> {
+function* decodeChunks(content: Uint8Array, encoding: string): Generator<string> {
   const decoder = new TextDecoder(encoding);
-  for (let bytes = content.shift(); bytes; bytes = content.shift())
-    yield decoder.decode(bytes, { stream: true });
+  for (let at = 0; at < content.length; at += ROW_LENGTH_MAX)
+    yield decoder.decode(content.subarray(at, at + ROW_LENGTH_MAX), { stream: true });
 }
 
 /** Throws `SynchroError` as soon as the file exceeds a limit, or cannot be decoded. */
-export const decodeUtdf = async (chunks: AsyncIterable<Uint8Array>): Promise<UtdfText> => {
-  const decoder = createCsvDecoder();
+export const decodeUtdf = async (
+  chunks: AsyncIterable<Uint8Array>,
+  warn?: WarnOfGuess,
+): Promise<UtdfText> => {
+  const decoder = new InputDecoder(() => ANY_CODE_PAGE);
   const splitter = new LineSplitter(ROW_LENGTH_MAX, createLineError);
-  const content: Uint8Array[] = [];
-  let byteLength = 0;
+  const content = new ByteList();
   try {
     for await (const bytes of chunks) {
-      byteLength += bytes.length;
-      if (byteLength > UTDF_BYTES_MAX) {
+      if (content.length + bytes.length > UTDF_BYTES_MAX) {
         throw new SynchroError(
           `the file exceeds the limit of ${UTDF_BYTES_MAX / MEGABYTE} MB; ${REMEDY}`,
         );
@@ -44,14 +48,18 @@ export const decodeUtdf = async (chunks: AsyncIterable<Uint8Array>): Promise<Utd
           `the file exceeds the limit of ${UTDF_LINES_MAX.toLocaleString('en')} lines; ${REMEDY}`,
         );
       }
-      content.push(bytes);
+      content.append(bytes);
     }
     decoder.end();
-    return { chunks: decodeChunks(content, decoder.encoding), encoding: decoder.encoding };
+    const encoding =
+      decoder.encoding === ANY_CODE_PAGE ? detectCodePage(content.bytes, warn) : decoder.encoding;
+    return { chunks: decodeChunks(content.bytes, encoding), encoding };
   } catch (error) {
     throw error instanceof EncodingError ? new SynchroError(error.message) : error;
   }
 };
 
-export const decodeUtdfText = async (chunks: AsyncIterable<Uint8Array>): Promise<string> =>
-  [...(await decodeUtdf(chunks)).chunks].join('');
+export const decodeUtdfText = async (
+  chunks: AsyncIterable<Uint8Array>,
+  warn?: WarnOfGuess,
+): Promise<string> => [...(await decodeUtdf(chunks, warn)).chunks].join('');

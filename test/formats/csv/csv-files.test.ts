@@ -8,6 +8,7 @@ import { afterAll, expect, test } from 'vitest';
 import { formatCsv } from '../../../formats/csv/csv-text.ts';
 import { readRecords, splitRecord, splitRecords } from '../../../formats/csv/records.ts';
 import { createCellEditor } from '../../../formats/synchro/cell-editor.ts';
+import { importSynchro } from '../../../formats/synchro/import/import-synchro.ts';
 import { createLineError, readTables } from '../../../formats/synchro/utdf/tables.ts';
 import { decodeUtdf, decodeUtdfText } from '../../../formats/synchro/utdf/utdf-decoding.ts';
 import { encodeLike } from '../../../formats/synchro/utdf/utdf-encoding.ts';
@@ -22,6 +23,10 @@ test.each([
   ['Peña Avenue', 'windows-1252', false],
   ['Große Straße', 'windows-1252', false],
   ['Rue de l’Église – Nord', 'windows-1252', false],
+  ['ul. Marszałkowska', 'windows-1250', false],
+  ['Na Příkopě', 'windows-1250', false],
+  ['Bağdat Caddesi', 'windows-1254', false],
+  ['Krišjāņa Barona iela', 'windows-1257', false],
   ['Улица Ленина', 'windows-1251', false],
   ['Οδός Σταδίου', 'windows-1253', false],
   ['中山路', 'gbk', false],
@@ -38,6 +43,40 @@ test.each([
   writeFileSync(file, bytes);
   expect(await decode(bytes)).toBe(text);
   expect(bytes.equals(await encodeLike(file, text))).toBe(true);
+});
+
+test.each([
+  ['Peña Avenue', 'windows-1252', undefined],
+  ['Große Straße', 'windows-1252', undefined],
+  ['O’Connor Road – North', 'windows-1252', undefined],
+  ['Gdańska', 'windows-1250', undefined],
+  ['Łódź', 'windows-1250', undefined],
+  [
+    'Petőfi utca',
+    'windows-1250',
+    'read as windows-1252; if “Petõfi” is misspelt, save it as UTF-8',
+  ],
+  ['Kızılay', 'windows-1254', 'read as windows-1254; if “Kızılay” is misspelt'],
+  ['ถนนสุขุมวิท', 'windows-874', 'is misspelt, save it as UTF-8'],
+])('the import of %s in %s warns only if the name is in doubt', async (name, encoding, warning) => {
+  const file = join(folder, 'names.csv');
+  writeFileSync(file, iconv.encode(EXAMPLE.replaceAll('Alder Avenue', name), encoding));
+  const { district, warnings } = await importSynchro(file);
+  expect(warnings.map(({ message }) => message)).toEqual(
+    warning ? [expect.stringContaining(warning)] : [],
+  );
+  if (!warning) expect(JSON.stringify(district)).toContain(name);
+});
+
+test('the names of all chunks decide the code page', async () => {
+  const names = ['Grójecka\n', 'Marszałkowska\n'];
+  expect(await decode(...names.map((name) => iconv.encode(name, 'cp1250')))).toBe(names.join(''));
+});
+
+test('the import reports its progress', async () => {
+  const activities: string[] = [];
+  await importSynchro('examples/corridor/UTDF.csv', { onProgress: (one) => activities.push(one) });
+  expect(activities).toContain('converting signal 4 of 4');
 });
 
 test.each(['windows-1252', 'utf-8'])('a text in %s may be cut anywhere', async (encoding) => {

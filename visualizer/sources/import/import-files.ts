@@ -6,6 +6,7 @@
 import {
   type ImportedDistrict,
   toDistrictName,
+  type Warning,
 } from '../../../formats/import/imported-district.ts';
 import { importNetwork } from '../../../formats/sumo/import/import-network.ts';
 import { NetworkError, readSumoNetwork } from '../../../formats/sumo/network/sumo-network.ts';
@@ -111,16 +112,19 @@ const importSumoFile = (file: File): Promise<Draft> =>
 
 /** Each of `planFiles` adds its timing plans to the streets of `file`. */
 const importSynchroFiles = async (file: File, planFiles: readonly File[]): Promise<Draft> => {
-  const readText = (one: File) => decodeUtdfText(streamFileBytes(one, SYNCHRO_BYTES_MAX));
+  const guesses: Warning[] = [];
+  const readText = (one: File) =>
+    decodeUtdfText(streamFileBytes(one, SYNCHRO_BYTES_MAX), (message) =>
+      guesses.push({ place: one.name, message }),
+    );
   const read = (one: File) => withFileName(one, async () => readTables(await readText(one)));
   const name = toDistrictName(file.name);
   const tables = await read(file);
   const plans = listTimingPlans(tables, name);
   for (const planFile of planFiles)
     plans.push(...listTimingPlans(await read(planFile), toDistrictName(planFile.name)));
-  return withFileName(file, async () =>
-    toDraft('synchro', importFileTables(tables, { name, plans })),
-  );
+  const imported = await withFileName(file, async () => importFileTables(tables, { name, plans }));
+  return toDraft('synchro', { ...imported, warnings: [...guesses, ...imported.warnings] });
 };
 
 const toDraft = (format: Draft['format'], { district, warnings }: ImportedDistrict): Draft => {
