@@ -24,6 +24,7 @@ import { createBusEvents } from '../../xstate-tools/test-generator/bus-events.ts
 import { listTransitions, pathOf } from '../../xstate-tools/test-generator/chart-elements.ts';
 import { allMachines } from '../../xstate-tools/test-generator/event-domains/all-machines.ts';
 import { MachineRun, nextTimer } from '../../xstate-tools/test-generator/machine-run.ts';
+import { SimulatedReplicas } from '../runtime/replicated-actor/simulated-replicas.ts';
 import { createTangle, TANGLE_EVENTS } from './sample-machines.ts';
 
 const connect = () => {
@@ -243,7 +244,7 @@ describe.each([
     const marks = link.recorder.log
       .toHistory()
       .steps.map(({ delivery, transitions, snapshot }) =>
-        isIgnored(delivery?.event.type ?? '', { transitions, status: snapshot?.status }),
+        isIgnored(delivery?.event.type ?? '', transitions, snapshot),
       );
     expect(marks).toEqual([false, true]);
   });
@@ -327,4 +328,21 @@ test('an actor that reports as XState 6 does is unreadable', async () => {
   });
   expect(await listStatuses()).toEqual(['six unreadable']);
   expect([...readActors().values()][0]?.state.value).toBeUndefined();
+});
+
+test('no event of a replicated actor is marked as ignored, on the leader or on a follower', async () => {
+  const states = { a: { on: { go: 'b' } }, b: {} };
+  const replicas = new SimulatedReplicas(newest.createMachine({ initial: 'a', states }));
+  const { inspect, link } = connect();
+  for (const id of ['a', 'b', 'c']) replicas.start(id).actor.system.inspect(inspect);
+  const { follower } = await replicas.awaitLeader();
+  follower.actor.send({ type: 'go' });
+  await replicas.run(2_000);
+  const { steps } = link.recorder.log.toHistory();
+  const changed = steps.filter(({ snapshot }) => snapshot?.value === 'b');
+  expect(new Set(changed.map(({ delivery }) => delivery?.actorId)).size).toBe(3);
+  const ignored = steps.filter(({ delivery, transitions, snapshot }) =>
+    isIgnored(delivery?.event.type ?? '', transitions, snapshot),
+  );
+  expect(ignored).toEqual([]);
 });

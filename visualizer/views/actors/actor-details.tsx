@@ -83,8 +83,8 @@ const LastEvent = ({ actor, actors, chart }: Props & { readonly chart: Chart | u
           {lastEvent.type === SKIPPED_EVENT && (
             <p class="warn">The program has skipped events, because the inspector was behind.</p>
           )}
-          {isIgnored(lastEvent.type, {
-            transitions: lastEvent.transitions,
+          {isIgnored(lastEvent.type, lastEvent.transitions, {
+            ...actor.state,
             status: statusOf(actor),
           }) && <p class="warn">This event took no transition.</p>}
           {isListed && <TakenTransitions chart={chart} state={actor.state} />}

@@ -1,6 +1,12 @@
 /** Words the status of an actor, and the result of an event. */
 import { SKIPPED_EVENT } from '../../../xstate-tools/inspector-client/messages.ts';
-import { type Actor, type ActorStatus, type Step, statusOf } from '../../model/actor-log.ts';
+import {
+  type Actor,
+  type ActorSnapshot,
+  type ActorStatus,
+  type Step,
+  statusOf,
+} from '../../model/actor-log.ts';
 
 const STATUS_LABELS: Readonly<Record<ActorStatus, string>> = {
   active: 'running',
@@ -22,8 +28,16 @@ export const isUnprocessed = ({ sequence, snapshot }: Step, actor: Actor | undef
 /** A machine handles these without a transition. */
 const LIFECYCLE_EVENTS = ['xstate.init', 'xstate.stop', SKIPPED_EVENT];
 
-/** True if a machine is known to have ignored an event. */
+/**
+ * True if a machine is known to have ignored an event. That is never known of a replicated actor,
+ * which queues its events, and gets its state from the leader.
+ */
 export const isIgnored = (
   type: string,
-  { transitions, status }: { transitions: Step['transitions']; status: ActorStatus | undefined },
-): boolean => transitions?.length === 0 && status !== 'error' && !LIFECYCLE_EVENTS.includes(type);
+  transitions: Step['transitions'],
+  snapshot: ActorSnapshot | undefined,
+): boolean =>
+  transitions?.length === 0 &&
+  snapshot?.status !== 'error' &&
+  snapshot?.data['replication'] === undefined &&
+  !LIFECYCLE_EVENTS.includes(type);

@@ -13,8 +13,7 @@ const findRemark = (step: Step, model: ActorsModel): string | undefined => {
   if (!delivery) return undefined;
   if (snapshot?.status === 'error') return 'failed';
   if (isUnprocessed(step, model.actors.value.get(delivery.actorId))) return 'not processed';
-  const status = snapshot?.status;
-  return isIgnored(delivery.event.type, { transitions, status }) ? 'no transition' : undefined;
+  return isIgnored(delivery.event.type, transitions, snapshot) ? 'no transition' : undefined;
 };
 
 export const EventList = ({ model }: { model: ActorsModel }) => {
