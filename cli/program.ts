@@ -125,6 +125,11 @@ const reportError = async (
 
 /** Runs the subcommand specified by `args`, and sets the exit code of this process. */
 export const runProgram = async (args: readonly string[]): Promise<void> => {
+  // A reader such as `head` closes the pipe early. Other errors stay uncaught, unless the command
+  // listens for them.
+  process.stdout.on('error', (error: NodeJS.ErrnoException) => {
+    if (error.code !== 'EPIPE' && process.stdout.listenerCount('error') === 1) throw error;
+  });
   redirectDistrictWarnings((message) => printError(`warning: ${message}`));
   if (isatty(1) || isatty(2))
     setTextLayout((await import('../runtime/io/fitted-text.ts')).fitToTerminal);
