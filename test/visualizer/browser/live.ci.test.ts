@@ -306,7 +306,11 @@ test('greenwave watch shows a running district in read-only mode', async () => {
   await page.getByText('Read-only: greenwave watch sends no commands').waitFor();
   await page.keyboard.press('2');
   await page.locator('tr[data-role=backup]').nth(1).waitFor();
-  await page.getByText(/φ \d/).first().waitFor();
+  // The leader computes no φ for itself.
+  await page
+    .locator(`tr[data-node=${leader}]`)
+    .getByText(/^φ [\d.]+ \(observer\)$/)
+    .waitFor();
   up.signal('SIGINT');
   await page.locator('tr[data-role=stopped]').nth(2).waitFor();
   expect(errors).toEqual([]);

@@ -31,8 +31,8 @@ const COLUMNS: readonly (readonly [string, string])[] = [
   ['Commit', 'The highest log index that the node knows to be committed'],
   ['View', 'Number of peers that the node lists as members, out of all other running nodes'],
   [
-    'Leader’s suspicion',
-    'How strongly the leader suspects this node, or how many peers suspect it',
+    'Suspicion',
+    'How strongly the leader or the observer suspects this node, or how many peers suspect it',
   ],
   ['Stage', 'The stage that is currently green, the control mode, and why it is not adaptive'],
 ];
@@ -46,7 +46,7 @@ const DETAIL_COLUMNS: typeof COLUMNS = [
 /** This state is at module level so that it persists when the user switches views. */
 const showsDetails = signal(false);
 
-const TEXT_COLUMNS = ['Node', 'Role', 'Leader’s suspicion', 'Stage'];
+const TEXT_COLUMNS = ['Node', 'Role', 'Suspicion', 'Stage'];
 
 export const NodeTable = ({ model, playback }: Props) => {
   const { district } = playback;
@@ -229,6 +229,6 @@ const formatSuspicion = (
   // A refused connection causes a suspicion at any level, so the level would mislead.
   const { length } = [...nodes.values()].filter(({ view }) => view.get(node)?.suspected);
   if (length > 0) return `suspected by ${length}`;
-  const level = phi ?? (standing === 'down' ? undefined : leaderPhi);
-  return level === undefined ? '' : `φ ${level.toFixed(1)}`;
+  if (phi !== undefined) return `φ ${phi.toFixed(1)} (observer)`;
+  return standing === 'down' || leaderPhi === undefined ? '' : `φ ${leaderPhi.toFixed(1)} (leader)`;
 };
