@@ -8,7 +8,8 @@ export type Fault =
       /** The length of an injected suspension. */
       readonly forMs?: number;
     }
-  | { readonly kind: 'restarted'; readonly node: string }
+  /** A node that has `returned` reports to an observer again, and may never have stopped. */
+  | { readonly kind: 'restarted' | 'returned'; readonly node: string }
   | { readonly kind: 'cut' | 'reconnected' };
 
 /**

@@ -215,6 +215,7 @@ const FAULT_NOUNS: Readonly<Record<Incident['kind'], string>> = {
   suspended: 'suspension',
   silent: 'silence',
   restarted: 'restart',
+  returned: 'return',
   cut: 'network cut',
   reconnected: 'reconnection',
 };

@@ -10,7 +10,7 @@ import { isBlocked, type NetworkView } from './network-view.ts';
 
 /** True if the node has fallen silent without notice. Such a fault may be recorded late. */
 export const isOutage = (fault: Fault): fault is Fault & { readonly node: string } =>
-  'node' in fault && fault.kind !== 'stopping' && fault.kind !== 'restarted';
+  'node' in fault && fault.kind !== 'stopping' && !isRepair(fault);
 
 /** True if an observer reports an incarnation as running after it has itself reported its stop. */
 export const isLateObservation = (
@@ -27,13 +27,16 @@ export const isExpectedLoss = (fault: Fault, { nodes }: DistrictView): boolean =
   return Boolean(node?.hasStopped || node?.isRetired);
 };
 
+export const isRepair = ({ kind }: Fault): boolean =>
+  kind === 'restarted' || kind === 'returned' || kind === 'reconnected';
+
 /** Returns the fault that `line` records. `before` is the district before that line. */
 export const findFault = (line: JournalLine, before: DistrictView): Fault | undefined => {
   const fault = parseFault(line, before);
   if (!fault || !('node' in fault)) return fault;
   const standing = before.nodes.get(fault.node)?.standing;
   // A first start is no restart, and a node that is down cannot fail again.
-  const isChange = standing !== undefined && (standing === 'down') === (fault.kind === 'restarted');
+  const isChange = standing !== undefined && (standing === 'down') === isRepair(fault);
   return isChange ? fault : undefined;
 };
 
@@ -47,7 +50,7 @@ const parseFault = (line: JournalLine, before: DistrictView): Fault | undefined 
       return line.standing === 'started' ? { kind: 'restarted', node } : undefined;
     case 'seen':
       if (isLateObservation(line, before)) return undefined;
-      return { kind: line.standing === 'gone' ? 'lost' : 'restarted', node };
+      return { kind: line.standing === 'gone' ? 'lost' : 'returned', node };
     case 'state':
       return line.machine === 'node' ? { kind: 'restarted', node } : undefined;
     case 'fact':

@@ -47,6 +47,7 @@ const FAULT_VERBS = {
   silence: 'falls silent',
   suspension: 'is suspended',
   restart: 'runs again',
+  return: 'reports to this page again',
 };
 const NODES = String.raw`(n\d+(?:(?:, | and )n\d+)*)`;
 const ENTRIES = String.raw`entr(?:y|ies) (\d+)(?: (?:and|to) (\d+))?`;

@@ -23,7 +23,7 @@ const read = (name: string) => {
 };
 
 test.each([
-  ['watch', ['loss of n1', 'restart of n1 and silence of n2', 'retirement of n3']],
+  ['watch', ['loss of n1', 'return of n1 and silence of n2', 'retirement of n3']],
   ['watch-follower', ['retirement of n2', 'restart of n2']],
   ['watch-kill', ['loss of n1']],
   ['watch-retirement', ['retirement of n1']],
@@ -65,7 +65,7 @@ test('a follower’s Ctrl-C has no return and no fault, although it is observed 
   const [replay] = read('watch-follower').replays;
   const story = replay?.steps.map(({ text }) => text).join(' ');
   expect(story).toContain('n2 begins to shut down');
-  expect(story).not.toMatch(/runs again|stops reporting/);
+  expect(story).not.toMatch(/runs again|page again|stops reporting/);
 });
 
 test('a follower’s Ctrl-C is one replay even if its feed closes late and without its last lines', () => {

@@ -3,7 +3,7 @@
  * does not follow every step: it ends only when the story advances, or begins anew.
  */
 import type { Episode } from '../episode-view.ts';
-import { isExpectedLoss } from '../faults.ts';
+import { isExpectedLoss, isRepair } from '../faults.ts';
 import type { Step } from './step.ts';
 
 export interface Chapter {
@@ -56,7 +56,7 @@ const titleOf = ({ kind, events = [], district }: Step): Title | undefined => {
   const fault = events.find((event) => event.fault)?.fault;
   if (!fault) return TITLES_BY_KIND[kind];
   if (fault.kind === 'stopping' || isExpectedLoss(fault, district)) return 'Shutdown';
-  return fault.kind === 'restarted' || fault.kind === 'reconnected' ? 'Repair' : 'Fault';
+  return isRepair(fault) ? 'Repair' : 'Fault';
 };
 
 const rankOf = (title: string | undefined): number =>

@@ -19,6 +19,7 @@ const NODE_FAULTS = {
     'silent',
   ],
   restarted: ['A node returns', 'runs again', 'restarted'],
+  returned: ['A node returns', 'reports to this page again', 'returned'],
 } as const;
 
 /** Describes the cut links that divide no groups, with one sentence for the links to each node. */
