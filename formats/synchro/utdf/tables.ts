@@ -98,6 +98,9 @@ export const readTables = (text: string, requestedPlan?: string): Tables => {
     const names = missing.map((name) => `[${name[0]?.toUpperCase()}${name.slice(1)}]`).join(', ');
     throw new SynchroError(`the file has no table ${names}; export all tables into one UTDF file`);
   }
+  const [line] = REQUIRED_TABLES.flatMap((name) => tables.get(name)?.headerWithoutIds ?? []);
+  if (line !== undefined)
+    throw createLineError(line, 'is a header without the column INTID; correct its headings');
   const plans = [...new Set([...tables.values()].flatMap((one) => [...one.plans]))];
   const plan =
     requestedPlan === undefined
@@ -162,6 +165,8 @@ class Table {
   /** The rows keyed by node id, for a table that has one row per node. */
   readonly rows = new Map<string, Row>();
   readonly locations = new Map<Row, RowLocation>();
+  /** The line of a header that lacks `INTID`, as only that of `[Network]` may. */
+  headerWithoutIds: number | undefined;
   #columns: readonly string[] | undefined;
   #headings: readonly string[] = [];
 
@@ -178,6 +183,7 @@ class Table {
     if (!this.#columns) {
       const names = fields.map(normaliseName);
       if (names[0] === 'recordname' || names[0] === 'intid') this.#columns = names;
+      if (this.#columns && !names.includes('intid')) this.headerWithoutIds ??= line;
       this.#headings = fields;
       return;
     }

@@ -104,6 +104,12 @@ test('headings may be in full-width letters', () => {
   expect(phases).toEqual(readTables(EXAMPLE).phases);
 });
 
+test('a header without INTID is refused with its line', () => {
+  expect(() => readTables(EXAMPLE.replace('INTID,DATA', 'Node,DATA'))).toThrow(
+    'line 177 is a header without the column INTID',
+  );
+});
+
 test('a quote that is never closed is refused with its line', () => {
   expect(() => readTables(`title\n"note\n${EXAMPLE.replaceAll('"', '')}`)).toThrow(
     'line 2 has a quote that is not closed',
