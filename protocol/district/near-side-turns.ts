@@ -21,7 +21,7 @@ const listTurns = ({ movements = [] }: Group, side: DrivingSide) =>
   movements.filter(({ direction }) => direction?.toLowerCase() === side.charAt(0));
 
 /** `drivingSide` is not part of the description that nodes get, so the opposing turns tell it. */
-const findDrivingSide = (layout: TurnLayout): DrivingSide => {
+export const findDrivingSide = (layout: TurnLayout): DrivingSide => {
   const { groups, drivingSide } = layout;
   const turns = groups.filter(({ id }) => opposingPairsOf(layout).some(([turn]) => turn === id));
   const count = (side: DrivingSide) =>

@@ -124,7 +124,7 @@ export const isExtendedForTransit = ({ current, atMs }: Update): boolean =>
  * update, because a minimum green or a pedestrian clearance is still running.
  */
 export const timeChange = (
-  { state: { intersection }, current, atMs, nextAtMs }: Update,
+  { state: { intersection, sensorMode }, current, atMs, nextAtMs }: Update,
   stage: Stage | null,
   calls: readonly string[],
   arrows: readonly Overlap[] = [],
@@ -136,6 +136,8 @@ export const timeChange = (
       calls,
       arrows,
       marginMs: TIMER_SLACK_MS,
+      // An engineer accepts a trap for the configured sequence, which adaptive control does not run.
+      ...(sensorMode === 'adaptive' && { keepsAcceptedTraps: false }),
     });
   const { next, beginMs } = changeAt(atMs);
   if (changeAt(nextAtMs).next.fromMs <= next.fromMs) return null;

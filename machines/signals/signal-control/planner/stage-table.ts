@@ -14,7 +14,7 @@ import {
   lampIn,
   lastGreenOf,
 } from '../../intersection-model/green-times.ts';
-import { isConfiguredChange, minGreenMs } from '../../intersection-model/stage-sequence.ts';
+import { minGreenMs } from '../../intersection-model/stage-sequence.ts';
 import { type GroupTiming, timingTableOf } from '../../intersection-model/timing-table.ts';
 import { transition } from '../../intersection-model/transition.ts';
 import { hasVehicleGreen, withoutGroups } from '../../intersection-model/walks.ts';
@@ -121,11 +121,7 @@ export class StageTable {
       hasVehicleGreen(intersection, from) &&
       crossings.some((one) => one.id === id && !restsInWalk(intersection, one));
     const lit = createGreenTimes(intersection, withoutGroups(from, hasEnded), LONG_AGO_S * 1000);
-    const keepsAcceptedTraps = isConfiguredChange(intersection, from, to);
-    const { times, startMs, ending } = transition(intersection, lit, to, {
-      atMs: 0,
-      keepsAcceptedTraps,
-    });
+    const { times, startMs, ending } = transition(intersection, lit, to, { atMs: 0 });
     // A crossing on call is usually skipped.
     const skipped = crossings.filter(
       ({ id, onCall }) => onCall && !ending.has(id) && hasVehicleGreen(intersection, to),

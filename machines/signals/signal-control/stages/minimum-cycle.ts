@@ -45,7 +45,10 @@ export const allStagesOf = ({ stages, adaptiveStages = [] }: Intersection): Stag
   ...adaptiveStages,
 ];
 
-/** Times the earliest change to a stage whose walks get only their minimum. */
+/**
+ * Times the earliest change to a stage whose walks get only their minimum. It may interrupt any kind
+ * of control, so it keeps no yellow trap that the file accepts for its own sequence.
+ */
 export const timeShortestChange = (
   intersection: Intersection,
   from: StartedGreen,
@@ -55,6 +58,7 @@ export const timeShortestChange = (
   const { next, beginMs } = changeStage(intersection, from, stage, {
     ...options,
     marginMs: TIMER_SLACK_MS,
+    keepsAcceptedTraps: false,
   });
   return { next: { ...next, times: endWalksAtMinimum(intersection, next, beginMs) }, beginMs };
 };

@@ -14,10 +14,8 @@
  * vehicle as inside the intersection for several seconds (every stage change then waits for traffic
  * that has already cleared).
  *
- * For the clearance hold, a permissive turn counts as inside the intersection for a few seconds.
- * With loops, they restart with each vehicle that it must yield to, and on a turn lane until the
- * oncoming traffic has left a gap of `TURN_GAP_S`. They also apply to a turn that has waited on the
- * stop-line loop and leaves it as the green ends.
+ * For the clearance hold, a turn that yields counts as inside the intersection for a few seconds.
+ * With loops, they restart for as long as it cannot leave (`trackClearance`).
  */
 
 import { isGreen, isLit, type Lamps } from '../../../../protocol/cabinet/lamp.ts';
@@ -114,6 +112,8 @@ export interface LaneContext {
   readonly yields: (turn: string, other: string) => boolean;
   /** True if the lane has no through movement. */
   readonly isTurnLane: (lane: string) => boolean;
+  /** Returns the lanes to which a lane's turns yield on the circular green of their approach. */
+  readonly oncomingOf: (lane: string) => readonly string[];
   /** The lanes whose occupied zone is taken for a moving queue (`presence-zones.ts`). */
   readonly discharging?: readonly string[];
 }
@@ -133,8 +133,6 @@ export interface LaneStep extends LaneContext {
  */
 const PROTECTED_CLEAR_S = 1;
 const PERMISSIVE_CLEAR_S = 5;
-/** From a turn lane, a second vehicle follows the first into the intersection to wait there. */
-const TURN_LANE_CLEAR_S = 6;
 export const CARS_MAX = 100;
 
 /**
@@ -161,35 +159,33 @@ export const listGroupsInside = (
 };
 
 /**
- * Restarts the clearance time of a yielding vehicle at each oncoming departure, because it cannot
- * turn before there is a gap. If cross traffic started before it has left, the two could block each
- * other until the intersection is gridlocked. A queue of yielding vehicles can need longer. Up to
- * 3 s more were tried in SUMO's cologne3 scenario: they added 2 to 4 s of delay, and did not prevent
- * gridlock.
+ * Restarts the clearance time of a yielding vehicle for as long as it cannot turn: at each oncoming
+ * departure, and then throughout its amber, because it starts only when the oncoming traffic has
+ * stopped. If cross traffic started before it has left, the two could collide or block each other.
  *
  * Turns reject gaps that are longer than their clearance time, so a turn lane's time also restarts
- * after those. On a shared lane, the last vehicle has mostly gone straight on, and has left.
+ * after a gap of up to `TURN_GAP_S`. On a shared lane, the last vehicle has mostly gone straight on.
  *
  * A turn can also wait with its rear on the stop-line loop, and leave it only as the green ends. It
  * starts from rest, so it needs the whole clearance time even if its signal is red by then.
  */
 export const trackClearance = (
   track: LaneTrack,
-  { lane, previous, stepS, isTurnLane }: LaneStep,
-  hasOncoming: boolean,
+  { lane, previous, stepS, lamps, isTurnLane }: LaneStep,
+  { hasOncoming, isOccupied }: { readonly hasOncoming: boolean; readonly isOccupied: boolean },
 ): LaneTrack => {
   const { yieldingS: wasYieldingS = 0, clearingS: wasClearingS = 0 } = previous;
   const hasDeparture = track.noDepartureS === 0;
   const mustYield = hasOncoming && track.yields;
-  const keepsYielding = mustYield && wasYieldingS > 0;
-  const entersToYield = track.yields && hasDeparture && isTurnLane(lane);
-  const yieldingS = keepsYielding || entersToYield ? TURN_GAP_S : Math.max(0, wasYieldingS - stepS);
+  // A long zone counts no departure while the next turn keeps it occupied.
+  const entersToYield = track.yields && (hasDeparture || isOccupied) && isTurnLane(lane);
+  const isYielding = entersToYield || (mustYield && wasYieldingS > 0);
+  const yieldingS = isYielding ? TURN_GAP_S : Math.max(0, wasYieldingS - stepS);
+  const isAmber = track.yields && !track.groups.some((group) => isGreen(lamps[group]));
+  const waits = (mustYield && (isYielding || mayBeInside(track))) || (isAmber && wasClearingS > 0);
   const startsFromRest = previous.yields && previous.isStopped && hasDeparture;
-  const clearingS = Math.max(
-    wasClearingS - stepS,
-    (mustYield && mayBeInside(track)) || startsFromRest ? PERMISSIVE_CLEAR_S : 0,
-    keepsYielding ? TURN_LANE_CLEAR_S : 0,
-  );
+  const clearingS =
+    waits || startsFromRest ? PERMISSIVE_CLEAR_S : Math.max(0, wasClearingS - stepS);
   const isIdle = yieldingS + clearingS + wasYieldingS + wasClearingS === 0;
   return isIdle ? track : { ...track, clearingS, yieldingS };
 };
@@ -272,6 +268,7 @@ export const finishStep = (
     redS: groups.some((group) => isLit(lamps[group] ?? 'red')) ? 0 : previous.redS + stepS,
     yields: groups.some((group) => {
       const lamp = lamps[group];
+      if (lamp === 'green') return step.oncomingOf(lane).length > 0;
       return lamp === 'greenPermissive' || (lamp === 'amber' && previous.yields);
     }),
     turns: learnTurns(step, departures),

@@ -52,14 +52,17 @@ export const trackByLoops = (
   const found = new Map(tracks.map((track) => [track.lane, track]));
   const departing = tracks.filter(({ noDepartureS }) => noDepartureS === 0);
   return steps.flatMap((step) => {
-    const { lane, groups, approachOf, yields } = step;
+    const { lane, groups, approachOf, oncomingOf, yields } = step;
     const track = found.get(lane);
     const hasOncoming = departing.some(
       (other) =>
-        approachOf(other.lane) !== approachOf(lane) &&
-        groups.some((turn) => other.groups.some((group) => yields(turn, group))),
+        oncomingOf(lane).includes(other.lane) ||
+        (approachOf(other.lane) !== approachOf(lane) &&
+          groups.some((turn) => other.groups.some((group) => yields(turn, group)))),
     );
-    return track ? [trackClearance(track, step, hasOncoming)] : [];
+    const stopLine = loopsByLane.get(lane)?.find(({ place }) => place === 'stopLine');
+    const isOccupied = (stopLine?.occupancy ?? 0) >= COVERED_OCCUPANCY;
+    return track ? [trackClearance(track, step, { hasOncoming, isOccupied })] : [];
   });
 };
 

@@ -11,6 +11,7 @@ import type { FactOf } from '../../../../protocol/cluster/event.ts';
 import type { Intersection } from '../../../../protocol/district/district.ts';
 import { restsInWalk } from '../../../../protocol/district/signal-rules.ts';
 import { freeSpeedOf, lanesByIdOf } from '../../intersection-model/lane-index.ts';
+import { listOncomingLanes } from '../../intersection-model/oncoming-lanes.ts';
 import { timingTableOf } from '../../intersection-model/timing-table.ts';
 import {
   BARRED_S,
@@ -167,6 +168,7 @@ export const estimateTraffic = (
           yields,
           discharging,
           isTurnLane: (lane) => isTurnLane(intersection, lane),
+          oncomingOf: (lane) => listOncomingLanes(intersection, lane),
         }),
         previous,
       );

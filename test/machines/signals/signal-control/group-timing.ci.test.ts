@@ -153,6 +153,23 @@ describe('a permissive left turn', () => {
     expect(greensOf(accepted)).toEqual({ left: '0-36', west: '0-56' });
   });
 
+  test.each([
+    [
+      'its planner',
+      (second: number) => [['east'], ['arrow'], ['side']][Math.floor(second / 20) % 3] ?? [],
+    ],
+    ['the waiting limit', () => ['east']],
+  ])(
+    'is not trapped under adaptive control by %s, even if the file accepts the trap',
+    (_, traffic) => {
+      const accepted = lagging({}, { yellowTraps: [['left', 'west']], control: 'adaptive' });
+      const { periodsOf } = runSignals(accepted, { traffic, seconds: 400 });
+      const endsOf = (group: string) => periodsOf(group).map(([, untilS]) => untilS);
+      expect(endsOf('arrow').length).toBeGreaterThan(1);
+      expect(endsOf('west')).toEqual(expect.arrayContaining(endsOf('left')));
+    },
+  );
+
   test('is not trapped on entering a preemption, even if the file accepts the trap', () => {
     const accepted = lagging({}, { yellowTraps: [['left', 'west']] });
     const inputs = { 320: ['preempt', 'arrow'] } as const;

@@ -145,6 +145,48 @@ test.each([
   expect(estimate(junction, seconds).insideGroups).toEqual(inside);
 });
 
+describe('a turn that has met oncoming traffic', () => {
+  const amber = repeat(4, { left: 'amber' });
+  const isInside = (junction: Intersection, green: readonly Second[], redS: number) =>
+    estimate(junction, [...green, ...amber, ...repeat(redS, {})]).insideGroups?.includes('left') ??
+    false;
+
+  test.each([
+    ['after it has left the loop', [...QUEUE, ...oncoming(5, 2)]],
+    ['behind a zone that stays occupied', repeat(30, { left, stand: ['W_2'], leave: ['E_0'] })],
+  ] satisfies [string, Second[]][])('is inside until 4 s after its amber %s', (_, green) => {
+    expect([4, 5].map((redS) => isInside(withArrow, green, redS))).toEqual([true, false]);
+  });
+
+  test('has left if the oncoming traffic ended before the green', () => {
+    expect(isInside(withArrow, [...QUEUE, ...oncoming(5, 2), ...repeat(6, { left })], 1)).toBe(
+      false,
+    );
+  });
+
+  test('is inside too if it shares the signal group of its through traffic', () => {
+    const movements = (lanes: readonly Lane[]) =>
+      lanes.map((from) => ({
+        link: LANES.indexOf(from),
+        from,
+        to: 'out_0',
+        direction: from === 'W_2' ? 'l' : 's',
+      }));
+    const circular = fromStages(
+      [
+        vehicles('left', { movements: movements(['W_0', 'W_1', 'W_2']) }),
+        vehicles('oncoming', { movements: movements(['E_0']) }),
+      ],
+      { stages: ['left+oncoming'] },
+      { lanes: withArrow.lanes ?? [] },
+    );
+    const green = [...QUEUE, ...oncoming(5, 2)].map(
+      (one): Second => (one.left ? { ...one, left: 'green' } : one),
+    );
+    expect([4, 5].map((redS) => isInside(circular, green, redS))).toEqual([true, false]);
+  });
+});
+
 test('the queues of parallel lanes even out, but a turn lane keeps its own', () => {
   const stand = ['W_0', 'W_1', 'W_2'] as const;
   const expected = estimate(withArrow, [
