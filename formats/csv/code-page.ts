@@ -4,9 +4,11 @@
  */
 import { analyse } from 'chardet';
 import { InputDecoder } from '../../protocol/input-text.ts';
-import { type CodePageGuess, guessLatinCodePage } from './latin-code-pages.ts';
 
-/** The Windows code pages for chardet's results in scripts other than Latin. */
+/**
+ * The Windows code pages for chardet's results in scripts other than Latin. A few street names do
+ * not tell the Latin code pages apart, so Windows-1252 stands for all of those.
+ */
 const CODE_PAGES: Readonly<Record<string, string>> = {
   'windows-1251': 'windows-1251',
   'windows-1253': 'windows-1253',
@@ -21,7 +23,6 @@ const CODE_PAGES: Readonly<Record<string, string>> = {
 };
 /** chardet gives this confidence to every multi-byte encoding in which the bytes are merely valid. */
 const NO_EVIDENCE = 10;
-const CERTAIN = 100;
 const CELL_ENDS = new Set(new TextEncoder().encode(',;\t\r\n"'));
 const [LINE_FEED, SPACE] = [0x0a, 0x20];
 
@@ -41,25 +42,21 @@ const sampleNames = (bytes: Uint8Array): Uint8Array => {
   return Uint8Array.from(sample);
 };
 
-/** Receives a message that follows the file name, if names may have been read wrongly. */
+/** Receives a message that follows the file name. */
 export type WarnOfGuess = (message: string) => void;
 
-const guessCodePage = (names: Uint8Array): CodePageGuess => {
-  const [best] = analyse(names);
-  const encoding = best && best.confidence > NO_EVIDENCE && CODE_PAGES[best.name];
-  if (!encoding) return guessLatinCodePage(names);
-  const [name] = new TextDecoder(encoding).decode(names).match(/[^ -~]+/) ?? [];
-  return { encoding, doubtfulWord: best.confidence < CERTAIN ? name : undefined };
-};
-
-/** Returns the code page of a file that is not in UTF-8. */
+/** Returns the code page of a file that is not in UTF-8. A few names never prove one, so it warns. */
 export const detectCodePage = (bytes: Uint8Array, warn?: WarnOfGuess): string => {
-  const { encoding, doubtfulWord } = guessCodePage(sampleNames(bytes));
-  if (doubtfulWord !== undefined) {
-    warn?.(
-      `the file does not state its encoding, and was read as ${encoding}; if “${doubtfulWord.slice(0, 40)}” is misspelt, save it as UTF-8`,
-    );
-  }
+  const names = sampleNames(bytes);
+  const [best] = analyse(names);
+  const encoding =
+    (best && best.confidence > NO_EVIDENCE && CODE_PAGES[best.name]) || 'windows-1252';
+  // Without `stream`, Node.js 20 decodes Windows-1252 as Latin-1.
+  const text = new TextDecoder(encoding).decode(names, { stream: true });
+  const [word] = text.match(/[!-~]{0,20}[^ -~]\S{0,20}/) ?? [];
+  warn?.(
+    `the file does not state its encoding, and was read as ${encoding}; if “${word}” is misspelt, save it as UTF-8`,
+  );
   return encoding;
 };
 
