@@ -5,6 +5,7 @@
  *
  * A member may lack an *optional* feature. A member that cannot decode an entry blocks its own log,
  * so a new kind of command declares a new optional feature, and is refused while a member lacks it.
+ * The same holds for a description with a new field (`description-features.ts`).
  * In turn, a node that lacks the feature cannot join once the log or the state uses it.
  * Members register their features in the replicated state, which also covers members that are down.
  * Observers are not members, so they must be upgraded before such a command is used.
@@ -12,10 +13,12 @@
  * All of this is checked when a command is proposed, and never when it is applied.
  */
 
+import type { Intersection } from '../district/district.ts';
 import { formatList } from '../list-text.ts';
 import { CABINET_FEATURES, type CabinetNeed } from './command-definition.ts';
 import { listMemberFeatures, traitsOf } from './command-traits.ts';
 import { decodeCommand } from './decoded-command.ts';
+import { DESCRIPTION_FEATURES } from './description-features.ts';
 import type { Command, CommandRecord, Entry, Member, State } from './log-commands.ts';
 import { QUIET_FEATURE } from './quiet-feature.ts';
 import { isOutdatedNode, listMissingFeatures, REQUIRED_FEATURES } from './required-features.ts';
@@ -31,6 +34,7 @@ export const NODE_FEATURES: readonly string[] = [
   ...REQUIRED_FEATURES,
   ...Object.keys(CABINET_FEATURES),
   ...new Set(listMemberFeatures().map(({ name }) => name)),
+  ...DESCRIPTION_FEATURES.map(({ name }) => name),
   QUIET_FEATURE,
 ];
 
@@ -74,14 +78,33 @@ const includesKind = (commands: readonly Command[], kind: string): boolean =>
       : decodeCommand(command).kind === kind,
   );
 
-const findUnableMembers = ({ members }: State, command: Command): string[] =>
-  listMemberFeatures()
-    .filter(({ kind }) => includesKind([command], kind))
-    .flatMap(({ name, description }) => {
-      const nodes = members.filter((member) => lacks(member, name)).map(({ node }) => node);
-      if (nodes.length === 0) return [];
-      return `${description} need a newer release on ${formatList(nodes, NAMES_MAX)}: upgrade first`;
-    });
+/** Lists the descriptions that the commands carry, also within a `merge.record`. */
+const listDescriptions = (commands: readonly Command[]): Intersection[] =>
+  commands.flatMap((command) => {
+    if (command.kind === 'district.admit') return command.intersection ?? [];
+    return command.kind === 'merge.record'
+      ? listDescriptions([command.records, command.held].flatMap(commandsOf))
+      : [];
+  });
+
+/** Returns the reasons why members could not decode `command`, with the members' names. */
+export const findUnableMembers = ({ members }: State, command: Command): string[] => {
+  const descriptions = listDescriptions([command]);
+  const needed = [
+    ...listMemberFeatures().filter(({ kind }) => includesKind([command], kind)),
+    ...DESCRIPTION_FEATURES.filter(({ isUsedBy }) => descriptions.some(isUsedBy)),
+  ];
+  // An admission replaces the features that its node had before an upgrade.
+  const decoded = decodeCommand(command);
+  const others = members.filter(
+    ({ node }) => decoded.kind !== 'member.admit' || node !== decoded.node,
+  );
+  return needed.flatMap(({ name, description }) => {
+    const nodes = others.filter((member) => lacks(member, name)).map(({ node }) => node);
+    if (nodes.length === 0) return [];
+    return `${description} need a newer release on ${formatList(nodes, NAMES_MAX)}: upgrade first`;
+  });
+};
 
 const findUnableCabinets = ({ members }: State, written: Command): string[] => {
   const command = decodeCommand(written);
@@ -120,14 +143,23 @@ export const findFeaturesInUse = (
     ...entries.map(({ command }) => command),
     ...[records, held].flatMap(commandsOf),
   ];
-  return listMemberFeatures()
-    .filter(({ name }) => lacks(joining, name))
-    .filter(
-      ({ kind, stateField }) =>
-        (stateField && stateField in state) || includesKind(listCommands(), kind),
-    )
-    .map(
-      ({ description }) =>
-        `this district uses ${description}, which need a newer release on ${joining.node}: upgrade first`,
-    );
+  const listAllDescriptions = () => [
+    ...state.members.flatMap(({ intersection }) => intersection ?? []),
+    ...listDescriptions(listCommands()),
+  ];
+  const isLacking = ({ name }: { readonly name: string }) => lacks(joining, name);
+  return [
+    ...listMemberFeatures()
+      .filter(isLacking)
+      .filter(
+        ({ kind, stateField }) =>
+          (stateField && stateField in state) || includesKind(listCommands(), kind),
+      ),
+    ...DESCRIPTION_FEATURES.filter(isLacking).filter(({ isUsedBy }) =>
+      listAllDescriptions().some(isUsedBy),
+    ),
+  ].map(
+    ({ description }) =>
+      `this district uses ${description}, which need a newer release on ${joining.node}: upgrade first`,
+  );
 };

@@ -7,6 +7,7 @@ import { driverScheduleSchema, fallbackCycleSchema } from '../cabinet/lamp-drive
 import { SENSING, SENSOR_FAULTS, sensorFrameFields } from '../cabinet/sensor-readings.ts';
 import { modeReportSchema } from '../control-mode.ts';
 import { CONTROLS, intersectionSchema } from '../district/district.ts';
+import { detectorAssignmentSchema } from '../district/lane.ts';
 import { configuredPlanSchema, planSchema } from '../district/plan.ts';
 import { timingSchema } from '../district/timing.ts';
 import { terminationSchema } from '../green-reasons.ts';
@@ -47,7 +48,7 @@ const expectedLanes = Type.Array(
     ),
   }),
 );
-const loopGaps = Type.Array(Type.Object({ groups: Type.Array(text), gapS: Type.Number() }));
+const loopGap = { groups: Type.Array(text), gapS: Type.Number() };
 
 /**
  * Local events, which a machine or an I/O actor emits. The bus delivers each event to every machine
@@ -296,9 +297,16 @@ export const facts = {
       }),
     ),
     /** Time since the last vehicle, for each stop-line loop whose lanes have no advance loop. */
-    gaps: Type.Optional(loopGaps),
-    /** The same for every loop, with the signal groups that it extends. 0 if it seems stuck on. */
-    actuations: Type.Optional(loopGaps),
+    gaps: Type.Optional(Type.Array(Type.Object(loopGap))),
+    /**
+     * The same for every loop, and 0 if it seems stuck on. It calls and extends its `groups`, unless
+     * the district file gives it an `assignment`.
+     */
+    actuations: Type.Optional(
+      Type.Array(Type.Object({ ...loopGap, assignment: Type.Optional(detectorAssignmentSchema) })),
+    ),
+    /** The lanes that have such a loop, each with the signal groups that its stopped vehicles call. */
+    assignedLanes: Type.Optional(Type.Array(Type.Object({ lane: text, calls: Type.Array(text) }))),
     /** Accepted for compatibility, and ignored. */
     discharging: Type.Optional(Type.Array(text)),
     /** The time until each waiting signal group is `overdue`, earliest first. */

@@ -15,6 +15,7 @@ const VEHICLE_FIELDS = [
   'speedMps',
   'skipWhenEmpty',
   'skipWithoutCall',
+  'singleEntry',
   'permissiveAmberS',
 ] as const;
 
@@ -26,7 +27,21 @@ export const checkSignalRules = (intersection: Intersection): Problem[] => [
   ...checkIntergreens(intersection),
   ...checkTrapPairs(intersection),
   ...checkSharedRules(intersection),
+  ...checkDetectors(intersection),
 ];
+
+const checkDetectors = ({ groups, lanes = [] }: Intersection): Problem[] =>
+  lanes.flatMap((lane, k) =>
+    (['stopLineDetector', 'advanceDetector'] as const).flatMap((detector) =>
+      Object.entries(lane[detector] ?? {}).flatMap(([field, ids]) =>
+        ids.flatMap((id, n) =>
+          groups.some((group) => group.id === id && group.kind !== 'pedestrian')
+            ? []
+            : { path: ['lanes', k, detector, field, n], message: `no vehicle group ${id}` },
+        ),
+      ),
+    ),
+  );
 
 const checkGroup = (group: Group): [field: keyof Group, message: string][] => {
   const { kind, head, flashingGreenS, minGreenS, skipWhenEmpty, recall } = group;

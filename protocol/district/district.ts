@@ -122,7 +122,7 @@ export const groupSchema = Type.Object(
         exclusiveMinimum: 0,
         maximum: 600,
         description:
-          'The value that an import assumed for `maxGreenS` because its source states no limit, in seconds. While the two are equal, adaptive control may exceed `maxGreenS`. To make `maxGreenS` a limit, change it or remove this field.',
+          'The value that an import assumed for `maxGreenS` because its source states no limit or inhibits it, in seconds. While the two are equal, adaptive control may exceed `maxGreenS`. To make `maxGreenS` a limit, change it or remove this field.',
       }),
     ),
     amberS: seconds('Duration of amber (for pedestrians, the clearance interval)'),
@@ -212,6 +212,12 @@ export const groupSchema = Type.Object(
       Type.Boolean({
         description:
           'If true, the signal group is skipped while no vehicle is detected, as long as its detectors are known to work. The waiting limit (`maxWaitS`) still serves it while a lane has no detector, or one that has failed, has seen nothing yet, or has been silent for half an hour. `recall`, `onCall` and `skipWhenEmpty` take precedence.',
+      }),
+    ),
+    singleEntry: Type.Optional(
+      Type.Boolean({
+        description:
+          'If true, the signal group does not start without a call beside a phase of another ring (dual entry off). This needs a stage in which its ring is idle, or runs another phase.',
       }),
     ),
     preemptRanks: Type.Optional(
@@ -498,6 +504,12 @@ export const intersectionSchema = Type.Object(
       Type.Boolean({
         description:
           'True if the intersection uses its neighbours’ forecasts of arriving vehicles, and their reports of full links. Default: true.',
+      }),
+    ),
+    hasRings: Type.Optional(
+      Type.Boolean({
+        description:
+          'If true, the stages are combinations of NEMA phases, and actuated control advances each ring by itself. Default: true if all stages are named after phase numbers, such as `2+6`.',
       }),
     ),
     keepsStageOrder: Type.Optional(

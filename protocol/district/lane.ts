@@ -16,6 +16,29 @@ const options = {
     'A lane that ends at a stop line. Movements refer to the lane in their `from` field.',
 };
 
+/** The largest number of signal groups that one detector may call or extend. */
+const ASSIGNED_GROUPS_MAX = 64;
+
+const assignedGroups = (description: string) =>
+  Type.Array(Type.String({ minLength: 1, maxLength: 200 }), {
+    maxItems: ASSIGNED_GROUPS_MAX,
+    description,
+  });
+
+export const detectorAssignmentSchema = Type.Object(
+  {
+    calls: assignedGroups('Signal groups that the loop calls. Empty if it only extends.'),
+    extends: assignedGroups('Signal groups whose green the loop extends. Empty if it only calls.'),
+  },
+  {
+    additionalProperties: false,
+    title: 'Detector assignment',
+    description:
+      'What a loop does under actuated and coordinated control. By default, it calls and extends the signal groups of its lane.',
+  },
+);
+export type DetectorAssignment = Static<typeof detectorAssignmentSchema>;
+
 export const laneSchema = Type.Object(
   {
     id: Type.String({
@@ -51,6 +74,8 @@ export const laneSchema = Type.Object(
           'Length of the lane, in metres. Specify the length for a short lane between two junctions of the same intersection, because such a lane has little queue storage.',
       }),
     ),
+    stopLineDetector: Type.Optional(detectorAssignmentSchema),
+    advanceDetector: Type.Optional(detectorAssignmentSchema),
   },
   options,
 );

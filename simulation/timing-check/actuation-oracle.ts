@@ -9,7 +9,7 @@
  * - `rings`: each ring advances by itself, passes no call, and does not back up to a leading turn.
  * - `maximum`: the maximum runs from the first conflicting call. Under a plan, the force-off applies.
  *
- * Only a long wait, the waiting limit or a yellow trap may cut a green short. The run must have no
+ * Only the waiting limit or a yellow trap may cut a green short. The run must have no
  * preemption or override, and the signal no overlap.
  */
 import {
@@ -111,7 +111,7 @@ const relatePhase = (
   ]);
   const certainCalls = conflicting.flatMap((other) => other.certainCalls);
   const urgentCalls = [
-    ...conflicting.flatMap(({ longWaits, deadlines }) => [...longWaits, ...deadlines]),
+    ...conflicting.flatMap(({ deadlines }) => deadlines),
     // If nobody else waits, a walk is repeated. That interrupts a yielding turn and its oncoming green.
     ...(isOncoming ? subtract(pedestrianCalls, certainCalls) : []),
     // So does a turn that a plan starts in the other ring.

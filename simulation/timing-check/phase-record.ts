@@ -53,7 +53,7 @@ export interface ObservedPhase extends ActuatedPhase {
   /** A recall, or a vehicle on the stop-line detector, while the phase is red. */
   readonly certainCalls: readonly Interval[];
   readonly pedestrianCalls: readonly Interval[];
-  /** The times at which a call has waited so long that it may cut other greens short. */
+  /** The times at which a call has waited so long that its ring may back up to it. */
   readonly longWaits: readonly Interval[];
   /** The times at which the waiting limit may force a change to the phase. */
   readonly deadlines: readonly Interval[];
@@ -62,7 +62,6 @@ export interface ObservedPhase extends ActuatedPhase {
 /** A vehicle that has left the advance loop reaches the stop line, or a queue, within this time. */
 const APPROACH_MS = 15_000;
 const LONG_WAIT_MS = 120_000;
-const PEDESTRIAN_LONG_WAIT_MS = 90_000;
 /** The waiting limit of 180 s, less one round of minimum greens and clearances. */
 const DEADLINE_MS = 110_000;
 /** The waiting limit serves a phase whose detector has been silent for this long. */
@@ -156,10 +155,7 @@ export const observePhase = (phase: ActuatedPhase, record: DetectorRecord): Obse
     possibleExtensions: advance ? [ALWAYS] : stuckTimes,
     possibleCalls,
     certainCalls: subtract([...recalls, ...presences], prolong(anyGreens, clearanceMs)),
-    longWaits: [
-      ...delay(subtract([...recalls, ...vehicleCalls], greens), LONG_WAIT_MS - FRAME_MS),
-      ...delay(pedestrianCalls, PEDESTRIAN_LONG_WAIT_MS - FRAME_MS),
-    ],
+    longWaits: delay(subtract([...recalls, ...vehicleCalls], greens), LONG_WAIT_MS - FRAME_MS),
     deadlines: delay(subtract(possibleCalls, anyGreens), DEADLINE_MS),
   };
 };

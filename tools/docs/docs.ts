@@ -22,7 +22,7 @@ import {
   programSchema,
   stageSchema,
 } from '../../protocol/district/district.ts';
-import { numberedLaneSchema } from '../../protocol/district/lane.ts';
+import { detectorAssignmentSchema, numberedLaneSchema } from '../../protocol/district/lane.ts';
 import { numberedPlanSchema } from '../../protocol/district/plan.ts';
 import {
   contractDigest,
@@ -206,6 +206,7 @@ const SECTION_GENERATORS: Readonly<Record<string, () => string>> = {
   intersection: () => fieldTable(numberedIntersectionSchema),
   signalGroup: () => fieldTable(numberedGroupSchema),
   stage: () => fieldTable(stageSchema),
+  detectorAssignment: () => fieldTable(detectorAssignmentSchema),
   program: () => fieldTable(programSchema),
   timetable: () => fieldTable(cycleGreensSchema),
   green: () => fieldTable(greenSchema),

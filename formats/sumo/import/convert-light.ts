@@ -177,6 +177,7 @@ export const convertLight = (
     ...findMaxWait(groups, timetable),
     ...(merges.length > 0 && { merges }),
     ...(lanes.length > 0 && { lanes }),
+    ...(rings && { hasRings: true }),
     stages,
     ...(adaptive.length > 0 && { adaptiveStages: adaptive }),
     programs: program ? [program] : [],

@@ -15,7 +15,7 @@ import {
   type Warning,
 } from '../../import/imported-district.ts';
 import type { Warn } from '../utdf/cells.ts';
-import type { Controller } from '../utdf/controller.ts';
+import { type Controller, isActuated } from '../utdf/controller.ts';
 import { readControllers } from '../utdf/controller-reader.ts';
 import { createRefusal, listingAllDefects } from '../utdf/defects.ts';
 import { findGreenConflicts } from '../utdf/green-conflicts.ts';
@@ -23,6 +23,7 @@ import { formatMovement } from '../utdf/movements.ts';
 import { readStreets, type Streets } from '../utdf/streets.ts';
 import { readTables, SynchroError, type Tables } from '../utdf/tables.ts';
 import { findUnreadColumns } from '../utdf/unread-columns.ts';
+import { assignDetectors } from './detector-assignments.ts';
 import { listDetectorLengths } from './detector-lengths.ts';
 import { convertController } from './intersection.ts';
 import { readSignalisedLanes, startOnLanes } from './lanes.ts';
@@ -230,9 +231,14 @@ const importController = (original: Controller, context: ImportContext) => {
     lamps,
     others.length > 0 || isScheduled ? choosePlannedControl(versions) : undefined,
   );
-  for (const message of [...remarks, ...shared.remarks, ...findStreetDifferences(versions)])
+  const actuated = versions.find(({ controller }) => isActuated(controller));
+  const assigned = actuated
+    ? assignDetectors({ tables: actuated.tables, lanes, lamps }, warn)
+    : { lanes: lanes.map(({ lane }) => lane), remarks: [] };
+  const differences = findStreetDifferences(versions);
+  for (const message of [...remarks, ...shared.remarks, ...assigned.remarks, ...differences])
     warn({ place: id, message });
-  const detected = lanes.length > 0 && { lanes: lanes.map(({ lane }) => lane) };
+  const detected = lanes.length > 0 && { lanes: assigned.lanes };
   return { id, nodes, versions, lamps, lanes, description: { ...description, ...detected }, parts };
 };
 

@@ -87,6 +87,7 @@ export const convertController = (
     ...findStageAfterFlash(main, lamps),
     ...findYieldsByLaw(lamps, rules.conflicts),
     ...(maxWaitS > DEFAULT_MAX_WAIT_S && { maxWaitS }),
+    hasRings: true,
     stages,
     ...(adaptiveStages.length > 0 && { adaptiveStages }),
     programs: [buildProgram(main, { hasCycleGreens: problem === undefined })],

@@ -8,7 +8,7 @@ import { groupBy } from '../../../protocol/collections.ts';
 import type { Controller } from '../utdf/controller.ts';
 import { findGreenConflicts } from '../utdf/green-conflicts.ts';
 import { isLeftTurn, isOncoming, type Movement } from '../utdf/movements.ts';
-import { canOverlap, combinePhases } from '../utdf/phases.ts';
+import { canOverlap, listRunningPhases } from '../utdf/phases.ts';
 import type { GroupPhases } from './timeline.ts';
 
 export interface MovementSet extends GroupPhases {
@@ -28,7 +28,7 @@ export const groupMovements = (controller: Controller): MovementSet[] => {
       (other) =>
         isOncoming(turn, other) && canOverlap(phases, allPhasesOf(turn), allPhasesOf(other)),
     );
-  const combinations = combinePhases(phases).map((some) => some.map(({ number }) => number));
+  const combinations = listRunningPhases(phases).map((some) => some.map(({ number }) => number));
   const isServed = (movement: Movement, running: readonly number[]) =>
     allPhasesOf(movement).some((number) => running.includes(number));
   const canBeTrapped = (turn: Movement) =>

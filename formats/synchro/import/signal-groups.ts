@@ -12,7 +12,14 @@ import { numberDuplicates } from '../../import/group-names.ts';
 import type { Controller } from '../utdf/controller.ts';
 import { sumSplits } from '../utdf/cycle-time.ts';
 import { defaultExitOf, HEADINGS, type Movement } from '../utdf/movements.ts';
-import { changeOf, type Phase, RECALL, selectPhases } from '../utdf/phases.ts';
+import {
+  areConcurrent,
+  changeOf,
+  mayRingIdle,
+  type Phase,
+  RECALL,
+  selectPhases,
+} from '../utdf/phases.ts';
 import { groupMovements, type MovementSet } from './movement-sets.ts';
 import { buildTimeline, findRuns, type GroupPhases, type Timeline } from './timeline.ts';
 
@@ -115,6 +122,7 @@ const describeVehicleGroup = (set: MovementSet, controller: Controller, timeline
     minRedS: Math.min(DEFAULT_MIN_RED_S, redS),
     ...(passagesS.length > 0 && { passageS: Math.max(...passagesS) }),
     ...(set.protectedBy.length > 0 && describeRecall(own)),
+    ...(own.every((phase) => needsSingleEntry(set, phase, controller)) && { singleEntry: true }),
     movements: set.movements.map((movement) => ({
       link: controller.movements.indexOf(movement),
       from: approachNameOf(movement),
@@ -123,6 +131,12 @@ const describeVehicleGroup = (set: MovementSet, controller: Controller, timeline
     })),
   };
 };
+
+/** A turn needs no mark if its ring has a phase with dual entry, because that one is preferred anyway. */
+const needsSingleEntry = ({ movements }: MovementSet, phase: Phase, { phases }: Controller) =>
+  phase.isSingleEntry &&
+  phases.some((other) => other !== phase && areConcurrent(phase, other)) &&
+  (movements.some(({ turn }) => turn === 's') || mayRingIdle(phases, phase));
 
 /**
  * An overlap is on maximum recall only if all its phases are, because it would otherwise extend its

@@ -1,7 +1,7 @@
 /** Converts concurrent phases into stages. A stage is named after its phases, such as `2+6`. */
 import type { Stage } from '../../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../../protocol/district/queries.ts';
-import { combinePhases, type Phase } from '../utdf/phases.ts';
+import { listRunningPhases, type Phase } from '../utdf/phases.ts';
 import type { PhasedGroup } from './signal-groups.ts';
 import type { Interval, Timeline } from './timeline.ts';
 
@@ -26,7 +26,7 @@ export const buildSteps = (timeline: Timeline, lamps: readonly PhasedGroup[]): S
 
 /** Builds a stage for every combination of the rings in which a signal group is green. */
 export const buildRingStages = (phases: readonly Phase[], lamps: readonly PhasedGroup[]): Stage[] =>
-  combinePhases(phases)
+  listRunningPhases(phases)
     .map((running) => buildStage(running, lamps))
     .filter((stage) => greenGroupsOf(stage).length > 0);
 

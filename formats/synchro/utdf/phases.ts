@@ -28,6 +28,8 @@ export interface Phase {
    * True for a fixed force-off (`InhibitMax`): the phase may use time left over by earlier phases.
    */
   readonly isForcedOffByClock: boolean;
+  /** True if the phase runs only on call: it is actuated, without recall, and has `DualEntry` 0. */
+  readonly isSingleEntry: boolean;
   /**
    * The walk time. `flashingDontWalkS` is the pedestrian clearance. Both are 0 without a pedestrian
    * phase.
@@ -150,6 +152,7 @@ const readPhase = (
       ? cells.required('MaxGreen', DURATION_S) + amberS + redClearanceS
       : wrapToCycle(end - start, cycleS) || cycleS;
   const readActuation: Cells['expected'] = isActuated ? cells.expected : cells.optional;
+  const recall = readActuation('Recall', integers(0, 4), 'it has no recall') ?? RECALL.none;
   return {
     number,
     barrier,
@@ -160,9 +163,11 @@ const readPhase = (
     redClearanceS,
     splitS,
     startS: wrapToCycle(startS, cycleS),
-    recall: readActuation('Recall', integers(0, 4), 'it has no recall') ?? RECALL.none,
+    recall,
     gapS: readActuation('VehExt', { min: 0, max: 30 }, 'the default passage time applies'),
     isForcedOffByClock: cells.optional('InhibitMax', integers(0, 1)) === 1,
+    isSingleEntry:
+      isActuated && recall === RECALL.none && cells.optional('DualEntry', integers(0, 1)) === 0,
     hasPushButton: cells.optional('PedCalls', { min: 0, max: 10_000 }) !== undefined,
     ...readPedestrianTimes(cells),
   };
@@ -222,6 +227,10 @@ export const groupByBarrier = (phases: readonly Phase[]): Phase[][][] => {
   return [...sides.values()].map((rings) => [...rings.values()]);
 };
 
+/** True if the ring of a phase runs nothing on its side of the barrier unless it has a call there. */
+export const mayRingIdle = (phases: readonly Phase[], { ring, barrier }: Phase): boolean =>
+  phases.every((one) => one.ring !== ring || one.barrier !== barrier || one.isSingleEntry);
+
 /** Returns every combination of one phase from each ring on the same side of the barrier. */
 export const combinePhases = (phases: readonly Phase[]): Phase[][] =>
   groupByBarrier(phases).flatMap((rings) =>
@@ -230,3 +239,18 @@ export const combinePhases = (phases: readonly Phase[]): Phase[][] =>
       [[]],
     ),
   );
+
+/** Returns the phases that can run together: those of `combinePhases`, and then those beside an idle ring. */
+export const listRunningPhases = (phases: readonly Phase[]): Phase[][] => {
+  const subsets = combinePhases(phases).flatMap((running) =>
+    running.reduce<Phase[][]>(
+      (chosen, phase) => [
+        ...chosen.map((some) => [...some, phase]),
+        ...(mayRingIdle(phases, phase) ? chosen : []),
+      ],
+      [[]],
+    ),
+  );
+  const all = [...combinePhases(phases), ...subsets].filter((some) => some.length > 0);
+  return [...new Map(all.map((some) => [`${some.map(({ number }) => number)}`, some])).values()];
+};

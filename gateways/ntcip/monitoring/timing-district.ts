@@ -72,6 +72,7 @@ export const buildTimingDistrict = (configuration: Configuration, id: string): T
       speedMps: LANE_SPEED_MPS,
       number,
     })),
+    hasRings: true,
     stages: sequence.map(toStage),
     ...(others.length > 0 && { adaptiveStages: others.map(toStage) }),
   };

@@ -7,6 +7,7 @@ import { decodeCommand } from '../../../protocol/cluster/decoded-command.ts';
 import {
   findFeaturesInUse,
   findMissingFeatures,
+  findUnableMembers,
   findUnsupported,
 } from '../../../protocol/cluster/features.ts';
 import type { Command, Entry, State } from '../../../protocol/cluster/log-commands.ts';
@@ -66,7 +67,11 @@ const findObstacles = (
   const decoded = decodeCommand(command);
   if (decoded.kind === 'member.admit') {
     const missing = findMissingFeatures(decoded);
-    return missing.length > 0 ? missing : findFeaturesInUse(decoded, state, log.entries);
+    if (missing.length > 0) return missing;
+    return [
+      ...findFeaturesInUse(decoded, state, log.entries),
+      ...findUnableMembers(state, command),
+    ];
   }
   if (command.kind === 'timetable.set' && command.timetable && planIds) {
     const unknown = findUnknownPlans(command.timetable, planIds);

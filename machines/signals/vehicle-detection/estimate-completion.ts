@@ -4,7 +4,7 @@
  * from them (`estimate-quality.ts`, `congestion-policy.ts`).
  */
 import type { Context } from './arrivals-context.ts';
-import { listActuations } from './calls/actuations.ts';
+import { describeActuations } from './calls/actuations.ts';
 import { pedestrianLanes } from './calls/pedestrian-demand.ts';
 import { recallVehicles } from './calls/recall.ts';
 import { addInferredDepartures, removeMaxedOutQueues } from './lanes/presence-zones.ts';
@@ -57,7 +57,6 @@ export const completeEstimate = (
     ...recallVehicles(intersection, estimator.groups, [...recalled, ...called]),
   ];
   const spillback = findBlockedGroups(previous.fullStreets, neighbourhood, event.at);
-  const actuations = listActuations(intersection, read, diagnosis);
   const estimate: TrafficEstimate = {
     ...expected,
     lanes,
@@ -66,7 +65,7 @@ export const completeEstimate = (
       completed.inside.map((group) => [group]),
       expected,
     ),
-    ...(actuations.length > 0 && { actuations }),
+    ...describeActuations(intersection, read, diagnosis),
     ...(coming.length > 0 && { coming }),
     ...(spillback.length > 0 && { spillback }),
     ...describeDetection(unseen),

@@ -5,6 +5,14 @@ import { importUtdf } from '../../../formats/synchro/import/import-utdf.ts';
 
 export const mainStreet = readFileSync(new URL('main-street.csv', import.meta.url), 'utf8');
 
+const NEIGHBOURS: Readonly<Record<string, string>> = {
+  Phase2: 'Phase1',
+  InhibitMax: 'BRP',
+  PedCalls: 'BRP',
+  DualEntry: 'BRP',
+  Name: 'Speed',
+};
+
 /**
  * Replaces rows of the file. Each new row, such as `Recall,1,0,2`, replaces the last row with the
  * same record name and node. A record that the file lacks, such as `Phase2`, is added.
@@ -13,9 +21,7 @@ export const withRows = (...rows: readonly string[]): string =>
   rows.reduce((text, row) => {
     const [record = '', node] = row.split(',');
     const lines = text.split('\n');
-    const neighbour = { Phase2: 'Phase1', InhibitMax: 'BRP', PedCalls: 'BRP', Name: 'Speed' }[
-      record
-    ];
+    const neighbour = /^(num)?Detect/.test(record) ? 'Phase1' : NEIGHBOURS[record];
     const at = lines.findLastIndex((line) => line.startsWith(`${neighbour ?? record},${node},`));
     if (at < 0) throw new Error(`main-street.csv has no row for ${row}`);
     return lines.toSpliced(at, neighbour ? 0 : 1, row).join('\n');

@@ -10,6 +10,7 @@ import { traitsOf } from '../../../protocol/cluster/command-traits.ts';
 import { findUnsupported, NODE_FEATURES } from '../../../protocol/cluster/features.ts';
 import type { Command, Member, State } from '../../../protocol/cluster/log-commands.ts';
 import { REQUIRED_FEATURES } from '../../../protocol/cluster/required-features.ts';
+import type { Intersection } from '../../../protocol/district/district.ts';
 import { crossroads } from '../../machines/signals/signal-control/two-stage-intersection.ts';
 
 const member = (k: number, features?: readonly string[]): Member => ({
@@ -72,6 +73,45 @@ test('a cabinet’s limits apply only to commands that name its intersection', (
   for (const command of [{ ...flash, alsoAt: ['x2'] }, preempt]) {
     expect(findUnsupported(state, command)).toEqual([expect.stringContaining('at x2 (n2)')]);
   }
+});
+
+describe.each<[string, Partial<Intersection>]>([
+  ['hasRings', { hasRings: false }],
+  ['singleEntry', { groups: crossroads.groups.map((one) => ({ ...one, singleEntry: true })) }],
+  [
+    'a detector',
+    { lanes: [{ id: 'a', speedMps: 9, advanceDetector: { calls: [], extends: [] } }] },
+  ],
+])('a description with %s', (_, fields) => {
+  const withFields = (k: number): Member => ({
+    ...member(k, NODE_FEATURES),
+    intersection: { ...crossroads, id: `x${k}`, node: `n${k}`, ...fields },
+  });
+  const previous = NODE_FEATURES.filter((one) => one !== 'ringSettings');
+  const refusal = (node: string) => [expect.stringContaining(`need a newer release on ${node}`)];
+
+  test('is admitted only once every member can decode it', () => {
+    expect(propose(stateWith(previous), admit(withFields(3))).problems).toEqual(refusal('n2'));
+    expect(propose(current, admit(withFields(3))).problems).toEqual([]);
+  });
+
+  test('cannot arrive by a merge or a change before that', () => {
+    const change = { kind: 'district.admit', ...withFields(1), change: {} } as Command;
+    const merge: Command = {
+      kind: 'merge.record',
+      records: [{ id: 'r', command: change, writes: [] }],
+    };
+    for (const command of [change, merge]) {
+      expect(findUnsupported(stateWith(previous), command)).toEqual(refusal('n2'));
+      expect(findUnsupported(current, command)).toEqual([]);
+    }
+  });
+
+  test('keeps out a node of the previous release', () => {
+    const state = { voters: [], members: [withFields(1)] };
+    expect(propose(state, admit(member(3, previous))).problems).toEqual(refusal('n3'));
+    expect(propose(current, admit(member(3, previous))).problems).toEqual([]);
+  });
 });
 
 // No command of this release declares a feature yet, so `timetable.set` stands for one that does.

@@ -29,7 +29,7 @@ import { isOpposedTurn, isUnopposedTurn } from '../../intersection-model/turn-in
 import { MAX_WAIT_AT_RED_S } from '../../vehicle-detection/lanes/traffic-estimate.ts';
 import { listBlockedGroups } from '../planner/congestion-policy.ts';
 import type { TrafficView } from '../planner/planner-input.ts';
-import { hasActuation, isLoopActuated, listCalls } from './detector-calls.ts';
+import { hasActuation, isLoopActuated, listCallingVehicles, listCalls } from './detector-calls.ts';
 
 /** Returns the time for which a signal group has been green, or has had a call, in milliseconds. */
 export type ElapsedMsOf = (group: string) => number;
@@ -80,11 +80,9 @@ const canAwaitItsTurn = (view: TrafficView, group: string): boolean =>
     ({ id, kind, recall }) => id === group && kind !== 'pedestrian' && recall,
   ) && !listWaitingGroups(view, MAX_WAIT_AT_RED_S).includes(group);
 
-/** Lists the signal groups of the vehicles that have waited for more than `leastS`. */
+/** Lists the signal groups that are called by vehicles that have waited for more than `leastS`. */
 export const listWaitingGroups = ({ expected }: TrafficView, leastS: number): string[] =>
-  expected.lanes.flatMap(({ vehicles }) =>
-    vehicles.flatMap(({ groups, waitedS }) => (waitedS > leastS ? groups : [])),
-  );
+  listCallingVehicles(expected).flatMap(({ groups, waitedS }) => (waitedS > leastS ? groups : []));
 
 /**
  * Returns the `called` stage, or an earlier one with the arrow of a waiting turn. Without another

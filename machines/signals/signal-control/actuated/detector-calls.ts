@@ -6,17 +6,34 @@ import type { TrafficEstimate } from '../../vehicle-detection/lanes/traffic-esti
 import { COMMAND_LEAD_MS } from '../stages/stage-change.ts';
 import type { PlannedGroup, PlanWindows } from './plan-windows.ts';
 
+type Actuation = NonNullable<TrafficEstimate['actuations']>[number];
+
+/**
+ * Lists the vehicles that place a call, each with the signal groups that it calls. On a lane with a
+ * detector assignment, a vehicle calls once it has stopped, and what the stop-line loop calls.
+ */
+export const listCallingVehicles = ({ lanes, assignedLanes = [] }: TrafficEstimate) =>
+  lanes.flatMap(({ lane, vehicles }) => {
+    const assigned = assignedLanes.find((one) => one.lane === lane);
+    if (!assigned) return vehicles;
+    return vehicles
+      .filter(({ waitedS }) => waitedS > 0)
+      .flatMap((vehicle) => assigned.calls.map((group) => ({ ...vehicle, groups: [group] })));
+  });
+
 /** Lists the calls of vehicles and of occupied loops. Any one signal group of a call may serve it. */
-export const listCalls = ({ lanes, actuations = [] }: TrafficEstimate): (readonly string[])[] => [
-  ...lanes.flatMap(({ vehicles }) => vehicles.map(({ groups }) => groups)),
-  ...actuations.flatMap(({ groups, gapS }) => (gapS === 0 ? [groups] : [])),
+export const listCalls = (expected: TrafficEstimate): (readonly string[])[] => [
+  ...listCallingVehicles(expected).map(({ groups }) => groups),
+  ...(expected.actuations ?? [])
+    .filter(({ gapS }) => gapS === 0)
+    .flatMap(({ groups, assignment }) => assignment?.calls.map((group) => [group]) ?? [groups]),
 ];
 
-const findLongestWaitS = ({ lanes }: TrafficEstimate, group: string): number =>
+const findLongestWaitS = (expected: TrafficEstimate, group: string): number =>
   Math.max(
     0,
-    ...lanes.flatMap(({ vehicles }) =>
-      vehicles.flatMap(({ groups, waitedS }) => (groups.includes(group) ? waitedS : [])),
+    ...listCallingVehicles(expected).flatMap(({ groups, waitedS }) =>
+      groups.includes(group) ? waitedS : [],
     ),
   );
 
@@ -83,8 +100,9 @@ export const isLoopActuated = (
   const hasAdvanceLoops = !gaps.some(({ groups }) => groups.includes(id));
   const passageS = statedS ?? (hasAdvanceLoops ? ADVANCE_PASSAGE_S : DEFAULT_PASSAGE_S);
   return actuations.some(
-    ({ groups, gapS }) =>
-      groups.includes(id) && (gapS === 0 || gapS + COMMAND_LEAD_MS / 1000 < passageS),
+    ({ groups, gapS, assignment }: Actuation) =>
+      (assignment?.extends ?? groups).includes(id) &&
+      (gapS === 0 || gapS + COMMAND_LEAD_MS / 1000 < passageS),
   );
 };
 
@@ -97,14 +115,20 @@ const hasOnlyStopLineLoops = (
   return sensing === 'loops' && count(gaps) > 0 && count(gaps) === count(actuations);
 };
 
-/** True if a loop extends a green, or a vehicle reaches the stop line within the passage time. */
+/**
+ * True if a loop extends a green, or a vehicle reaches the stop line within the passage time. On a lane
+ * with a detector assignment, only the loops count.
+ */
 export const hasActuation = (expected: TrafficEstimate, group: Group): boolean => {
   const { id, passageS = DEFAULT_PASSAGE_S } = group;
   if (isLoopActuated(expected, group)) return true;
   return (
     !hasOnlyStopLineLoops(expected, id) &&
     expected.lanes.some(
-      ({ vehicles: [first] }) => first?.groups.includes(id) && first.etaS <= passageS,
+      ({ lane, vehicles: [first] }) =>
+        first?.groups.includes(id) &&
+        first.etaS <= passageS &&
+        !expected.assignedLanes?.some((one) => one.lane === lane),
     )
   );
 };

@@ -9,8 +9,9 @@
  * - A phase without a call is not skipped once half of its waiting limit has run. Otherwise the limit
  *   would often serve it out of turn, and cut another green short. A quiet signal has no green to cut.
  *
- * Departure: a long wait ends the extensions of all conflicting phases but the arrows of opposed
- * turns, and lifts the backup prevention. It skips no call, because that would cause the next long wait.
+ * The maximum greens and the waiting limit bound every wait, so a long wait ends no extension.
+ * Departures: it lifts the backup prevention. With `pedestrianPriority`, that of a crossing does end
+ * the extensions of all conflicting phases but the arrows of opposed turns.
  */
 import { sumOf } from '../../../../protocol/arithmetic.ts';
 import type { Group, Stage } from '../../../../protocol/district/district.ts';
@@ -73,6 +74,7 @@ export interface FreeSignal {
 interface CalledTurn extends Turn {
   /** The phase or its overlaps, as far as they have a call. */
   readonly callers: readonly string[];
+  /** True if a long wait changes how the call is served. */
   readonly hasLongWait: boolean;
 }
 
@@ -144,10 +146,12 @@ const assessPhases = (signal: FreeSignal) => {
   const called = following.flatMap((turn): CalledTurn[] => {
     const { group } = turn;
     const callers = [group, ...group.overlaps].filter(situation.demand.isCalled).map(idOf);
-    const hasLongWait =
-      !servingGreenOf(situation, group) && callers.some((id) => overdue.includes(id));
     const wouldBackUp =
       isOnlyPermitted(situation, group) && turns.some((lit) => isBeyondBarrier(cycle, turn, lit));
+    const hasLongWait =
+      (wouldBackUp || group.timing.isCrossing) &&
+      !servingGreenOf(situation, group) &&
+      callers.some((id) => overdue.includes(id));
     return callers.length > 0 && (hasLongWait || !wouldBackUp)
       ? [{ ...turn, callers, hasLongWait }]
       : [];
@@ -194,15 +198,15 @@ const listLongWaits = ({ view, times, atMs, timers }: FreeSignal): string[] => {
       served ? atMs - (served.untilMs ?? atMs) : Number.POSITIVE_INFINITY,
     );
   };
-  const isCrossing = (id: string) =>
-    view.intersection.groups.some(
-      (one) => one.id === id && one.kind === 'pedestrian' && !one.recall,
-    );
+  const { groups, pedestrianPriority } = view.intersection;
+  const isFavoured = (id: string) =>
+    pedestrianPriority &&
+    groups.some((one) => one.id === id && one.kind === 'pedestrian' && !one.recall);
   return [
     ...listWaitingGroups(view, MAX_WAIT_AT_RED_S).filter(
       (id) => waitedMsOf(id) > MAX_WAIT_AT_RED_S * 1000,
     ),
-    ...view.expected.overdue.filter(isCrossing),
+    ...view.expected.overdue.filter(isFavoured),
   ];
 };
 
@@ -266,7 +270,7 @@ const timePhase = (signal: FreeSignal, turn: Turn, called: readonly CalledTurn[]
   const remainingMs = computeRemainingMs(withPhaseRecall(signal, group), callers, timers);
   if (remainingMs <= 0) return ending(MAX_OUT);
   const isArrow = group.isProtected && isOpposedTurn(view.intersection, id);
-  if (!isArrow && conflicting.some(({ hasLongWait }) => hasLongWait))
+  if (!isArrow && conflicting.some((other) => other.hasLongWait && other.group.timing.isCrossing))
     return ending(forceOff('longWait'));
   const rule = timed.some(({ recall }) => recall === 'maximum') ? 'maximumRecall' : 'extension';
   return { ...turn, holdsUntilMs: atMs + remainingMs, rule, end: MAX_OUT };

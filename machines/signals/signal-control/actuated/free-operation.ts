@@ -62,13 +62,11 @@ const PHASE_NUMBERS = /^\d+(\+\d+)*(\.\d+)?$/;
 /** The split of a stage that no plan or program times. */
 const NOMINAL_SPLIT_S = 10;
 
-/**
- * True if the stages are combinations of the phases of several rings. A district file has no field
- * for rings, but the Synchro import has always named such stages after their phases.
- */
-const hasRings = ({ stages, adaptiveStages = [] }: Intersection): boolean =>
-  stages.some(({ id }) => id.includes('+')) &&
-  [...stages, ...adaptiveStages].every(({ id }) => PHASE_NUMBERS.test(id));
+/** Descriptions from before the field `hasRings` show their rings only by the names of their stages. */
+const hasRings = ({ hasRings: stated, stages, adaptiveStages = [] }: Intersection): boolean =>
+  stated ??
+  (stages.some(({ id }) => id.includes('+')) &&
+    [...stages, ...adaptiveStages].every(({ id }) => PHASE_NUMBERS.test(id)));
 
 /** A cycle that never runs. Its windows give only the order of the phases and the barriers. */
 export interface FreeCycle extends Cycle {

@@ -5,7 +5,7 @@
  *   conflicts with it and comes before it has ended or was skipped. Groups that do not conflict
  *   advance independently, as rings do, if a stage for the combination exists.
  * - An overlap has no turn of its own. Its vehicles call and extend its parents.
- * - A ring without a call runs its through phase (dual entry).
+ * - A ring without a call runs its through phase (dual entry), but no phase with `singleEntry`.
  *
  * `window-choice.ts` times the greens under coordination, and `free-choice.ts` in free operation.
  */
@@ -107,8 +107,28 @@ export const advanceRings = (
     narrow((stage) => overlap.stages.has(stage));
   const stage =
     candidates.find(({ id }) => id === situation.stage) ??
-    preferStage(situation, candidates, { served, possible: listPossible() });
+    preferStage(situation, keepSingleEntry(situation, candidates, served), {
+      served,
+      possible: listPossible(),
+    });
   return { stage, served };
+};
+
+/** Returns the stages that start the fewest phases with `singleEntry` without a call. */
+const keepSingleEntry = (
+  situation: RingSituation,
+  candidates: readonly Stage[],
+  served: readonly Turn[],
+): Stage[] => {
+  const uncalled = situation.cycle.phases.filter(
+    (phase) =>
+      phase.timing.group.singleEntry &&
+      !servingGreenOf(situation, phase) &&
+      served.every(({ group }) => group !== phase),
+  );
+  const countStarts = (stage: Stage) => uncalled.filter(({ stages }) => stages.has(stage)).length;
+  const fewest = Math.min(...candidates.map(countStarts));
+  return candidates.filter((stage) => countStarts(stage) === fewest);
 };
 
 /**

@@ -75,6 +75,20 @@ test('a free-running controller gets no plan, and its maximum greens are limits'
   expect(statedMaxGreenS(groupOf(district, 2))).toBe(32.5);
 });
 
+test('a NEMA program has rings, and a stage for a left turn beside its through movement', async () => {
+  const district = await importRoads();
+  const { hasRings, stages = [], adaptiveStages = [] } = district.intersections[0] ?? {};
+  expect(hasRings).toBe(true);
+  for (const phases of [
+    [1, 6],
+    [3, 8],
+    [4, 7],
+  ]) {
+    const green = expect.arrayContaining(phases.map((phase) => groupOf(district, phase).id));
+    expect([...stages, ...adaptiveStages]).toContainEqual(expect.objectContaining({ green }));
+  }
+});
+
 test('the baseline with fixed times keeps the cycle', async () => {
   const xml = formatBaselinePrograms(await buildRoads(), { control: 'sumo-fixed' });
   const durationsS = [...xml.matchAll(/duration="([\d.]+)"/g)].map(([, s]) => Number(s));

@@ -1,6 +1,7 @@
 /** Tests a free signal against the behaviour of a NEMA controller (NTCIP 1202). */
 import { describe, expect, test } from 'vitest';
 import type { Group, Intersection } from '../../../../protocol/district/district.ts';
+import type { Lane } from '../../../../protocol/district/lane.ts';
 import { dualRing, fromStages, splits, vehicles } from './dual-ring.ts';
 import { ALWAYS, type LoopRun, runLoops, stream } from './loop-run.ts';
 
@@ -97,15 +98,90 @@ describe('the rings', () => {
     expect(greens).toMatchObject({ 4: '66-88', 3: '92-102' });
   });
 
-  test('stages that are not named after phases keep their order', () => {
+  const IN_ORDER = { 1: '66-80', 5: '66-85', 6: '-60 89-' };
+
+  test.each([
+    ['without hasRings, other names keep their order', 's', {}, IN_ORDER],
+    ['with hasRings, the names change nothing', 's', { hasRings: true }, { 1: '66-80', 6: '-' }],
+    ['hasRings overrules the names of phases', '', { hasRings: false }, IN_ORDER],
+  ])('stages %s', (_, prefix, field, greens) => {
     const { stages, adaptiveStages = [], ...rest } = createRings();
-    const rename = (all: typeof stages) => all.map((one) => ({ ...one, id: `s${one.id}` }));
+    const rename = (all: typeof stages) => all.map((one) => ({ ...one, id: prefix + one.id }));
     const named = { ...rest, stages: rename(stages), adaptiveStages: rename(adaptiveStages) };
-    expect(run(named, { 1: queue(60, 80) })).toMatchObject({
-      1: '66-80',
-      5: '66-85',
-      6: '-60 89-',
-    });
+    expect(run({ ...named, ...field }, { 1: queue(60, 80) })).toMatchObject(greens);
+  });
+});
+
+describe.each([
+  ['free', 'actuated', {}],
+  [
+    'under coordination',
+    'coordinated',
+    {
+      plan: {
+        offsetS: 0,
+        coordinated: ['2', '6'],
+        splits: splits({ '2+6': 66, '3+7': 20, '4+8': 60, '1+5': 24 }),
+      },
+    },
+  ],
+] as const)('a ring with single entry, %s,', (_, control, options) => {
+  const single = { singleEntry: true };
+  const { adaptiveStages = [], ...rings } = createRings({ 7: single, 8: single });
+  const idle = ['3', '4'].map((id) => ({ id, green: [id] }));
+  const intersection = { ...rings, control, adaptiveStages: [...adaptiveStages, ...idle] };
+  const plan = 'plan' in options && { ...options.plan, coordinated: [...options.plan.coordinated] };
+  const runSingle = (occupied: LoopRun['occupied']) =>
+    run(intersection, occupied, plan ? { plan } : {});
+
+  test('stays red without a call', () => {
+    expect(Object.keys(runSingle({ 4: queue(60, 80) }))).toEqual(['2', '4', '6']);
+  });
+
+  test('joins the other ring on a later call', () => {
+    const greens = runSingle({ 4: queue(60, 100), 8: queue(80, 90) });
+    expect(greens).toMatchObject({ 4: '66-100', 8: '80-100' });
+  });
+
+  test('rests in its turn until the barrier', () => {
+    const greens = runSingle({ 3: queue(58, 75), 7: queue(58, 75), 4: queue(58, 100) });
+    expect(greens).toMatchObject({ 4: '79-100', 7: expect.stringMatching(/^6\d-/) });
+    expect(greens[8]).toBeUndefined();
+  });
+});
+
+describe('a detector assignment', () => {
+  const assign = (id: string, detectors: Partial<Lane>): Intersection => ({
+    ...createRings(),
+    lanes: [{ id, speedMps: 14, ...detectors }],
+  });
+  const callOnly = { stopLineDetector: { calls: ['4'], extends: [] } };
+
+  test('that only calls gives the minimum green', () => {
+    expect(run(assign('4', callOnly), { 4: queue(60, 80) })[4]).toMatch(/^66-71\b/);
+  });
+
+  test('at the stop line leaves the extension to the advance loop', () => {
+    const advance = { 4: stream(64, 80, 0.75) };
+    const greens = run(assign('4', callOnly), { 4: queue(60, 100) }, { advance });
+    expect(greens[4]).toMatch(/^66-8[12]\b/);
+  });
+
+  test('that only extends calls nothing', () => {
+    const intersection = assign('4', { advanceDetector: { calls: [], extends: ['4'] } });
+    const advance = { 4: stream(55, 56, 2) };
+    expect(run(intersection, { 4: queue(61, 80) }, { advance })[4]).toMatch(/^67-/);
+    expect(run(createRings(), { 4: queue(61, 80) }, { advance })[4]).toMatch(/^6[12]-/);
+  });
+
+  const crossed = assign('3', { stopLineDetector: { calls: ['4'], extends: ['4'] } });
+
+  test('calls and extends another phase instead of its own', () => {
+    expect(run(crossed, { 3: queue(60, 80) })).toEqual(run(createRings(), { 4: queue(60, 80) }));
+  });
+
+  test('does not keep a waiting vehicle from its green for ever', () => {
+    expect(run(crossed, { 3: [[59.5, 300]] }, { seconds: 240 })[3]).toBeDefined();
   });
 });
 
@@ -171,15 +247,14 @@ test('a call in the other ring does not start the maximum', () => {
   expect(greens[6]).toMatch(/^-149\b/);
 });
 
-test('a long wait ends the extensions before it, but skips no call', () => {
+test.each([
+  ['a long wait does not end a green before its maximum', 400, /^165-26[45]\b/],
+  ['the waiting limit ends a green before its maximum', 180, /^165-(1[7-9]|2[0-3])\d\b/],
+])('%s', (_, maxWaitS, green) => {
   const long = { maxGreenS: 100 };
-  const intersection = { ...createRings({ 2: { ...RECALL, ...long }, 3: long }), maxWaitS: 400 };
-  const greens = run(
-    intersection,
-    { 2: ALWAYS, 3: [[59.5, 220]], 4: [[59.5, 220]] },
-    { seconds: 200 },
-  );
-  expect(greens).toMatchObject({ 3: expect.stringMatching(/^165-18[01]\b/) });
+  const intersection = { ...createRings({ 2: { ...RECALL, ...long }, 3: long }), maxWaitS };
+  const occupied = { 2: ALWAYS, 3: [[59.5, 290]], 4: [[59.5, 290]] } as const;
+  expect(run(intersection, occupied, { seconds: 280 })[3]).toMatch(green);
 });
 
 test('a call from before the change to a free plan has started the maximum', () => {

@@ -4,20 +4,10 @@ import { seeded } from '../../../transport/seeded-random.ts';
 import { randomIntersection } from './random-intersection.ts';
 import { drawRingPlan } from './random-ring-plan.ts';
 
-/** Even seeds have two rings. Odd seeds have any stages, because a user may name them alike. */
+/** Even seeds have two rings. Odd seeds have any stages, because a user may claim rings for them. */
 export const drawRingLayout = (seed: number): Intersection => {
   const random = seeded(seed);
-  const {
-    stages,
-    adaptiveStages,
-    maxWaitS: _,
-    ...rest
-  } = seed % 2 === 0 ? drawRingPlan(random, 'phased').intersection : randomIntersection(random);
-  return {
-    ...rest,
-    stages: stages.map((stage, k) => ({ ...stage, id: `1+${k}` })),
-    ...(adaptiveStages && {
-      adaptiveStages: adaptiveStages.map((stage, k) => ({ ...stage, id: `2+${k}` })),
-    }),
-  };
+  const { maxWaitS: _, ...rest } =
+    seed % 2 === 0 ? drawRingPlan(random, 'phased').intersection : randomIntersection(random);
+  return { ...rest, hasRings: true };
 };
