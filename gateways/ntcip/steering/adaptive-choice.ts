@@ -4,7 +4,8 @@
  *
  * Most cabinets have only presence detectors at the stop line. These show neither the length of a
  * queue nor whether it moves, so a phase without advance detectors stays green until its queue has
- * cleared. The planner then chooses what follows.
+ * cleared. The planner then chooses what follows. A held phase ignores the controller's maximum green,
+ * so that is timed here.
  */
 
 import { createGreenTimes } from '../../../machines/signals/intersection-model/green-times.ts';
@@ -14,6 +15,7 @@ import { listBlockedGroups } from '../../../machines/signals/signal-control/plan
 import type { TrafficView } from '../../../machines/signals/signal-control/planner/planner-input.ts';
 import type { TrafficEstimate } from '../../../machines/signals/vehicle-detection/lanes/traffic-estimate.ts';
 import type { Intersection, Stage } from '../../../protocol/district/district.ts';
+import { statedMaxGreenS } from '../../../protocol/district/signal-rules.ts';
 import { areConflicting, type MappedStage } from '../controller/phase-map.ts';
 import type { Numbers } from '../controller/status.ts';
 import { callsAtOnce, isCountOnly } from './detector-filter.ts';
@@ -32,7 +34,7 @@ import {
 
 /** A stop-line detector that has been free for this long shows that its queue has cleared. */
 const QUEUE_GAP_S = 1.5;
-/** A queue extends a green to the signal group's maximum, but at least to this duration. */
+/** A queue extends a green that has not maxed out to the signal group's maximum, or to this duration. */
 const QUEUE_GREEN_S = 40;
 /** A permissive turn has this long to find a gap before a detour to its protected phase begins. */
 const DETOUR_AFTER_MS = 20_000;
@@ -51,16 +53,21 @@ export const chooseAdaptiveStage = (
   const current = target.stage;
   const isGreen = current.phases.every((phase) => status.greens.includes(phase));
   if (!isGreen || !hasNewEstimate || !expected) return current;
+  const expired = current.phases.filter((phase) => isMaxedOut(situation, phase));
   const staying = current.phases.filter(
     (phase) =>
       [committed, status.pedClears].some((some) => some.includes(phase)) ||
       isTimingWalk(situation, phase) ||
       isOnMaximumRecall(situation, phase) ||
-      isDischarging(situation, expected, phase),
+      (!expired.includes(phase) && isDischarging(situation, expected, phase)),
   );
   if (staying.length === current.phases.length) return current;
   const safe = listSafeStages(map, current.phases);
-  const next = runPlanner(situation, expected, { current, safe });
+  const ending = expired.filter((phase) => !staying.includes(phase));
+  const forced = ending.length > 0 ? listForcedStages(situation, safe, ending) : [];
+  const next =
+    runPlanner(situation, expected, { current, safe, forced }) ??
+    findBestStage(forced, scoreStage(situation));
   if (!next) return (staying.length === 0 && findDetour(situation, safe)) || current;
   // The rings change separately: those phases start that do not have to wait for a staying one.
   const starting = next.phases.filter((a) => staying.every((b) => !areConflicting(map, a, b)));
@@ -68,6 +75,36 @@ export const chooseAdaptiveStage = (
   if (starting.every((phase) => current.phases.includes(phase)) && staying.length > 0)
     return current;
   return [next, ...safe].find((stage) => includesAll(stage, wanted)) ?? current;
+};
+
+const listConflictingCalls = (situation: Situation, phase: number) =>
+  listCalls(situation).filter((call) => areConflicting(situation.map, phase, call.phase));
+
+/**
+ * True once the controller's maximum 1 has run from the first conflicting call (NTCIP 1202,
+ * `phaseMaximum1`), unless the district file allows the phase a longer green.
+ */
+const isMaxedOut = (situation: Situation, phase: number): boolean => {
+  const { intersection, map, status } = situation;
+  const maxGreenS = map.phases.find(({ number }) => number === phase)?.maxGreenS;
+  const [call] = listConflictingCalls(situation, phase);
+  if (!maxGreenS || !call) return false;
+  const own = listVehicleGroups(situation, phase);
+  const isLimited = intersection.groups.some(
+    (group) => own.includes(group.id) && statedMaxGreenS(group) !== undefined,
+  );
+  const timedMs = Math.min(elapsedGreenMs(situation, phase), status.atMs - call.sinceMs);
+  return isLimited && timedMs >= maxGreenS * 1000;
+};
+
+/** Lists the stages that end the phases that have maxed out, and serve a call that waits for them. */
+const listForcedStages = (situation: Situation, safe: readonly MappedStage[], ending: Numbers) => {
+  const calls = ending.flatMap((phase) => listConflictingCalls(situation, phase));
+  return safe.filter(
+    ({ phases }) =>
+      !ending.some((phase) => phases.includes(phase)) &&
+      calls.some(({ phase }) => phases.includes(phase)),
+  );
 };
 
 /** The planner sees only the stages that can follow directly, so it never serves the others. */
@@ -122,10 +159,17 @@ const isUndetected = (situation: Situation, phase: number): boolean => {
 /** The planner caches its tables by intersection, so each restriction is built only once. */
 const restrictions = new WeakMap<MappedStage, Intersection>();
 
+interface Choices {
+  readonly current: MappedStage;
+  readonly safe: readonly MappedStage[];
+  /** If there are any, one of these must follow now. */
+  readonly forced: readonly MappedStage[];
+}
+
 const runPlanner = (
   situation: Situation,
   estimate: TrafficEstimate,
-  { current, safe }: { readonly current: MappedStage; readonly safe: readonly MappedStage[] },
+  { current, safe, forced }: Choices,
 ): MappedStage | undefined => {
   const { stages, adaptiveStages = [] } = situation.intersection;
   const intersection = restrictions.get(current) ?? {
@@ -159,13 +203,18 @@ const runPlanner = (
     due: estimate.due?.filter(({ group }) => canBeDue(group)) ?? [],
   };
   const mainStreet = intersection.mainStreetPriority ? situation.plan?.coordinated : undefined;
-  const next = askRules(situation, { intersection, stage, expected, walks, mainStreet });
-  return safe.find(({ id }) => id === next?.id);
+  const view = { intersection, stage, expected, walks, mainStreet };
+  const following = intersection.stages.filter(({ id }) => forced.some((one) => one.id === id));
+  const next =
+    forced.length > 0
+      ? planNextStage({ ...view, limits: { holdS: 0, next: following } })
+      : askRules(situation, view);
+  return (forced.length > 0 ? forced : safe).find(({ id }) => id === next?.id);
 };
 
 /**
  * The planner gets no limits, because the phases end separately and a yellow trap may need a detour
- * from the stage order. A stated maximum therefore only ends gated service. That rule needs the time
+ * from the stage order. The file's maximum therefore only ends gated service. That rule needs the time
  * for which a vehicle has waited, which only advance detectors give.
  */
 const askRules = (situation: Situation, view: TrafficView): Stage | null => {

@@ -18,7 +18,7 @@ const hasOption =
     names.some((name) => options.includes(name));
 
 const PHASE_SETTINGS: Readonly<Record<string, (phase: Phase) => boolean>> = {
-  'passage time and maximum green': ({ recall }) => recall !== 'maximum',
+  'passage time': ({ recall }) => recall !== 'maximum',
   'gap reduction': ({ hasGapReduction }) => hasGapReduction,
   'dynamic maximum': ({ hasDynamicMaximum }) => hasDynamicMaximum,
   'non-actuated operation': hasOption('nonActuated1', 'nonActuated2'),

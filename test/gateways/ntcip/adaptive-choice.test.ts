@@ -56,3 +56,36 @@ test.each([
   );
   expect(chosen?.phases.includes(1)).toBe(isKept);
 });
+
+const limitS = map.phases.find(({ number }) => number === 4)?.maxGreenS ?? 0;
+const allowing = intersection.groups.map((one) => ({ ...one, assumedMaxGreenS: one.maxGreenS }));
+
+test.each([
+  ['goes on before the controller’s maximum', limitS - 1, intersection.groups, true],
+  ['ends at that maximum', limitS, intersection.groups, false],
+  ['goes on after it if the file allows that', limitS, allowing, true],
+])('a busy green %s, counted from the conflicting call', (_, calledS, groups, isKept) => {
+  const stage = map.stages.find(({ id }) => id === '4+8');
+  const busy = ['phase4', 'phase8'];
+  const chosen = chooseAdaptiveStage(
+    {
+      intersection: { ...intersection, groups },
+      map,
+      advanceGroups: [],
+      plan: null,
+      status: { ...empty, atMs: (5 + calledS) * 1000, greens: [4, 8] },
+      expected: traffic([], [], {
+        sensing: 'loops',
+        lanes: busy.map((group) => queue(group, group, 12)),
+        gaps: busy.map((group) => ({ groups: [group], gapS: 0 })),
+      }),
+      target: stage ? { stage, sinceMs: 0 } : null,
+      greenSinceMs: { 4: 0, 8: 0 },
+      walkSinceMs: {},
+      callSinceMs: { 2: 5000 },
+      pedCallSinceMs: {},
+    },
+    { hasNewEstimate: true },
+  );
+  expect(chosen?.phases.includes(4)).toBe(isKept);
+});
