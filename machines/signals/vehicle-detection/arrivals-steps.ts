@@ -16,7 +16,7 @@ import { findFullStreets } from './links/spillback.ts';
 import type { Observation } from './observation.ts';
 import { crossingSensor } from './readings/sensor-diagnostics.ts';
 import { findStopLineLanes } from './readings/sensor-range.ts';
-import { listUndercountEvents, trackQueueStarts } from './readings/unstated-zones.ts';
+import { listUndercountEvents } from './readings/unstated-zones.ts';
 import { listSilenceEvents } from './unseen/blind-approaches.ts';
 import { missesVehicles } from './unseen/detection-rate.ts';
 import type { UnseenDemand } from './unseen/unseen-demand.ts';
@@ -35,8 +35,7 @@ export const callOf = (group: string) =>
   ({ type: 'lamps.input', input: 'call', group, active: true }) as const;
 
 /** Reports the sensors that have failed, have recovered or count too few vehicles. */
-const reportSensors = (context: Context, { event, diagnosis }: Observation): Step => {
-  const queueStarts = trackQueueStarts(context.queueStarts, diagnosis.read, context.lamps);
+const reportSensors = (context: Context, { event, diagnosis, state }: Observation): Step => {
   const reports = diagnosis.changed.map(({ sensor, fault, groups }): Emitted => {
     if (!fault) return { type: 'sensors.restored', sensor };
     const reason = event.failed?.find((failure) => failure.sensor === sensor)?.reason;
@@ -44,8 +43,8 @@ const reportSensors = (context: Context, { event, diagnosis }: Observation): Ste
     return { type: 'sensors.failed', sensor, fault, ...details };
   });
   return {
-    changes: { sensors: diagnosis.sensors, queueStarts },
-    outputs: [...reports, ...listUndercountEvents(context.queueStarts, queueStarts)],
+    changes: { sensors: diagnosis.sensors },
+    outputs: [...reports, ...listUndercountEvents(context.queueStarts, state.queueStarts)],
   };
 };
 

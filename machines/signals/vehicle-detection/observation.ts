@@ -18,6 +18,7 @@ import { estimateTraffic } from './lanes/traffic-estimate.ts';
 import { advancePlatoons } from './links/platoon-forecast.ts';
 import { selectForcedSensors, withForcedPedestrians } from './readings/forced-sensors.ts';
 import { diagnoseSensors } from './readings/sensor-diagnostics.ts';
+import { addPresumedLengths, trackQueueStarts } from './readings/unstated-zones.ts';
 
 export type Observation = ReturnType<typeof observeTraffic>;
 
@@ -30,10 +31,12 @@ export const observeTraffic = (
   const forcedAmong = selectForcedSensors(intersection, forced);
   const diagnosis = diagnoseSensors(context.sensors, event, { lamps, forcedAmong });
   const greens = advanceGreens(context.greens, lamps, event.stepS);
-  const zones = advanceZones(context.zones, { intersection, read: diagnosis.read, lamps, greens });
+  const queueStarts = trackQueueStarts(context.queueStarts, diagnosis.read, lamps);
+  const working = addPresumedLengths(diagnosis.read, queueStarts);
+  const zones = advanceZones(context.zones, { intersection, read: working, lamps, greens });
   const { standstills, read } = removeParkedVehicles(
     context.standstills,
-    withForcedPedestrians(addInferredDepartures(diagnosis.read, zones), intersection, forced),
+    withForcedPedestrians(addInferredDepartures(working, zones), intersection, forced),
     { lamps, groups: context.estimator.groups },
   );
   const discharging = listDischargingLanes(zones);
@@ -49,8 +52,8 @@ export const observeTraffic = (
   const platoons = advancePlatoons(context.platoons, event);
   return {
     intersection,
-    /** The frame as it was received. */
-    event,
+    /** The frame as it was received, with the presumed lengths of its zones. */
+    event: addPresumedLengths(event, queueStarts),
     diagnosis,
     /** The corrected readings of the working sensors. */
     read,
@@ -59,6 +62,6 @@ export const observeTraffic = (
     expected,
     hasEstimate: !lacksVehicleSensors(intersection, read, diagnosis.recalled),
     /** The fields of the context that carry over to the next frame. */
-    state: { greens, zones, standstills, estimator, greenUtilisation, platoons },
+    state: { greens, queueStarts, zones, standstills, estimator, greenUtilisation, platoons },
   };
 };

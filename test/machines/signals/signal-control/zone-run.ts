@@ -21,6 +21,8 @@ export interface ZoneRun {
   readonly maxWaitS: number;
   readonly perHour: Readonly<Record<Lane, number>>;
   readonly timing?: Partial<Group>;
+  /** The length that the zones state, or null for none. Default: 15. */
+  readonly lengthM?: number | null;
   readonly stuck?: { readonly lane: Lane; readonly fromS: number };
   /** The time from which the neighbour sends nothing, and the share of its forecasts that are lost. */
   readonly neighbourDiesS?: number;
@@ -49,7 +51,8 @@ export const runZones = (run: ZoneRun) => {
     waitS: 0,
     gapS: 60,
   }));
-  const lengths = LANES.map((loop) => ({ loop, lengthM: 15 }));
+  const { lengthM = 15 } = run;
+  const lengths = lengthM === null ? [] : LANES.map((loop) => ({ loop, lengthM }));
   let longestWaitS = 0;
   for (let second = 1; second <= seconds; second += 1) {
     bench.advance(1000);

@@ -1,5 +1,6 @@
 /** Tests the greens that adaptive control gives to long zones. */
 import { expect, test } from 'vitest';
+import { sumOf } from '../../../../protocol/arithmetic.ts';
 import { drawZoneFaults, runZones } from './zone-run.ts';
 
 test.each([12, 25])(
@@ -19,6 +20,18 @@ test.each([12, 25])(
     expect(greensS.map(Math.ceil)).toEqual(Array(4).fill(maxGreenS));
   },
 );
+
+test('a zone without a length keeps the greens of its moving queues, unlike one that claims to be short', () => {
+  const measureMeanGreenS = (lengthM: number | null) => {
+    const perHour = { main: 700, side: 500, turn: 60 };
+    const run = runZones({ seed: 1, seconds: 500, maxWaitS: 180, perHour, lengthM });
+    const greensS = run.listGreensS('main').filter(Number.isFinite);
+    return sumOf(greensS) / greensS.length;
+  };
+  const statedS = measureMeanGreenS(15);
+  expect(measureMeanGreenS(null)).toBeGreaterThan(0.8 * statedS);
+  expect(measureMeanGreenS(2)).toBeLessThan(0.6 * statedS);
+});
 
 test.each([0, 1, 2])('the faults of seed %d keep every wait within its limit', (seed) => {
   const run = drawZoneFaults(seed);

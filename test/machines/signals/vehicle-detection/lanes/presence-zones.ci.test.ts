@@ -38,7 +38,7 @@ describe('a queue that keeps its detector occupied', () => {
     ['a zone of 15 m', 2, 1, ZONES],
     ['a zone of 6 m', 20, 10, withLength(6)],
     ['a loop of 2 m', 20, 1, withLength(2)],
-    ['a loop without a length', 20, 1, {}],
+    ['a loop without a length', 20, 9, {}],
   ])('on %s for %d s of green is announced as %d vehicles', (_, occupiedS, vehicles, more) => {
     expect(countAnnounced(discharge(new Street(junction, [OUT]), occupiedS, more))).toBe(vehicles);
   });
@@ -264,6 +264,12 @@ describe('a detector that is reported as undercounting', () => {
     expect(listReports(repeat((street) => discharge(street, 8)))).toEqual([
       expect.objectContaining({ sensor: 'stopLine a', reason: expect.stringMatching(/lengthM/) }),
     ]);
+  });
+
+  test('is not taken for a zone before a blocked exit, once it has counted a queue', () => {
+    const counted = countQueue(new Street(junction, [OUT])).run(9, B, () => [loop('a', EMPTY)]);
+    const before = countAnnounced(counted);
+    expect(countAnnounced(discharge(counted, 20)) - before).toBe(1);
   });
 
   test('may clear only during amber', () => {
