@@ -83,7 +83,7 @@ export const withPhaseAmbers = (group: Group, { program: { phases } }: DualRing)
 };
 
 /**
- * Adds the passage time and the recall of a group's phases, and the maximum of a free-running phase.
+ * Adds the passage time and the recall of a group's phases, and a maximum that the phase never exceeds.
  * A group is skipped without a call unless one of its phases is on recall or coordinated.
  */
 export const withActuation = (group: Group, rings: DualRing): Group => {
@@ -105,7 +105,11 @@ export const withActuation = (group: Group, rings: DualRing): Group => {
     group.kind === 'vehicle' && program.params?.has('minRecall') && own.every(awaitsCall);
   const passagesS = own.flatMap(({ nema }) => nema?.gapS ?? []);
   const [only, ...others] = program.phases.filter(({ state }) => /g/i.test(state[link] ?? ''));
-  const statedS = isCoordinated || others.length > 0 ? undefined : only?.maxS;
+  // A coordinated phase, and one with a fixed force-off, also get the time that others leave.
+  const mayRunLonger =
+    (isCoordinated && isEnabled(program.params?.get('fixForceOff'))) ||
+    listCoordinatedPhases(rings).some((phase) => phase === only);
+  const statedS = mayRunLonger || others.length > 0 ? undefined : only?.maxS;
   const { assumedMaxGreenS, movements, ...times } = group;
   return {
     ...times,

@@ -3,13 +3,19 @@
  * the control mode, recalls, passage times and streets. Says what runs wherever a plan loses its own.
  */
 
+import { roundToMs } from '../../../protocol/arithmetic.ts';
 import type { Control, Group } from '../../../protocol/district/district.ts';
 import { formatList } from '../../../protocol/list-text.ts';
 import { normaliseName } from '../../csv/column-names.ts';
 import { type Controller, isActuated } from '../utdf/controller.ts';
-import { type Phase, RECALL } from '../utdf/phases.ts';
+import { type Phase, RECALL, selectPhases } from '../utdf/phases.ts';
 import type { Tables } from '../utdf/tables.ts';
-import { buildSignalGroups, type PhasedGroup, timingPhasesOf } from './signal-groups.ts';
+import {
+  buildSignalGroups,
+  limitsGreen,
+  type PhasedGroup,
+  timingPhasesOf,
+} from './signal-groups.ts';
 
 /** A controller as one timing plan describes it. */
 export interface ControllerVersion {
@@ -83,6 +89,22 @@ const withSkipping = (phased: PhasedGroup, versions: Versions): PhasedGroup =>
     ? { ...phased, group: { ...phased.group, skipWithoutCall: true } }
     : phased;
 
+/** Under coordination, the limit of a phase is its longest split, unless a later plan has no limit. */
+const withSharedMaximum = (phased: PhasedGroup, [first, ...later]: Versions): PhasedGroup => {
+  const { group, movements } = phased;
+  const [own] = selectPhases(first.controller.phases, timingPhasesOf(phased));
+  const isLimited = movements.length > 0 && group.assumedMaxGreenS === undefined;
+  if (!own || !isLimited || first.controller.control !== 'coordinated') return phased;
+  const others = later.flatMap(({ controller }) =>
+    selectPhases(controller.phases, [own.number]).map((phase) => ({ controller, phase })),
+  );
+  const longerS = Math.max(0, ...others.map(({ phase }) => phase.splitS - own.splitS));
+  const maximum = others.every(({ controller, phase }) => limitsGreen(controller, phase))
+    ? { maxGreenS: roundToMs(group.maxGreenS + longerS) }
+    : { assumedMaxGreenS: group.maxGreenS };
+  return { ...phased, group: { ...group, ...maximum } };
+};
+
 const describeService = ({ kind, recall, onCall, restInWalk }: Group): string => {
   if (kind !== 'pedestrian') return `${recall ?? 'no'} recall`;
   if (onCall) return 'walk on call';
@@ -144,7 +166,8 @@ export const buildSharedGroups = (
       ? []
       : `plan ${version.plan} cannot have its own recalls or passage times: ${lost.join('; ')}`;
   });
-  return { groups: groups.map((phased) => withSkipping(phased, versions)), remarks };
+  const shared = groups.map((one) => withSharedMaximum(withSkipping(one, versions), versions));
+  return { groups: shared, remarks };
 };
 
 /** The records that the import reads of a node's streets. */

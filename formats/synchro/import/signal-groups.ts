@@ -11,7 +11,7 @@ import { memoise } from '../../../protocol/memoise.ts';
 import { numberDuplicates } from '../../import/group-names.ts';
 import type { Controller } from '../utdf/controller.ts';
 import { sumSplits } from '../utdf/cycle-time.ts';
-import { defaultExitOf, HEADINGS, type Movement } from '../utdf/movements.ts';
+import { defaultExitOf, HEADINGS, isLeftTurn, type Movement } from '../utdf/movements.ts';
 import {
   areConcurrent,
   changeOf,
@@ -88,6 +88,16 @@ const assignPhaseNumbers = (sets: readonly MovementSet[]): Map<MovementSet, numb
   return numbers;
 };
 
+/**
+ * True if a phase never gets more than its split. A coordinated phase, and one with `InhibitMax`,
+ * also get the time that others leave. A pretimed phase has no maximum.
+ */
+export const limitsGreen = ({ control, referencePhases }: Controller, phase: Phase): boolean =>
+  control === 'actuated' ||
+  (control === 'coordinated' &&
+    !referencePhases.includes(phase.number) &&
+    !phase.isForcedOffByClock);
+
 /** A signal group with several phases gets the longest of their times. */
 const describeVehicleGroup = (set: MovementSet, controller: Controller, timeline: Timeline) => {
   const numbers = timingPhasesOf(set);
@@ -108,9 +118,9 @@ const describeVehicleGroup = (set: MovementSet, controller: Controller, timeline
   );
   const hasArrows = returnsAtOnce && set.movements.every(({ turn }) => turn !== 's');
   const maxGreenS = Math.max(minGreenS, ...greensS);
-  // The split of a free-running phase is its maximum. Under a plan, it is only a share of the cycle.
-  const isStated =
-    controller.control === 'actuated' && set.protectedBy.length + set.permittedBy.length === 1;
+  // An overlap has no maximum of its own. That of a protected-permitted left turn limits its arrow.
+  const isPhase = own.length === 1 && (!returnsAtOnce || set.movements.every(isLeftTurn));
+  const isStated = isPhase && own.every((phase) => limitsGreen(controller, phase));
   return {
     ...(hasArrows && { head: 'fiveSection' as const }),
     minGreenS,

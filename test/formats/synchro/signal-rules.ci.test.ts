@@ -1,5 +1,7 @@
 /** The Synchro import keeps what a file says about phases, crossings and safety rules. */
 import { describe, expect, test } from 'vitest';
+import { importUtdf } from '../../../formats/synchro/import/import-utdf.ts';
+import { readTables } from '../../../formats/synchro/utdf/tables.ts';
 import { sharedFacesOf } from '../../../protocol/district/shared-faces.ts';
 import { statedMaxGreenS } from '../../../protocol/district/signal-rules.ts';
 import { importNode, LEAD_LAG, mainStreet, withRows } from './utdf-fixture.ts';
@@ -21,6 +23,28 @@ describe('settings', () => {
   ])('under control type %i, the split is a limit: %s', (type, isLimit) => {
     const through = importNode(withRows(`Control Type,1,${type}`)).group('W-sr');
     expect(through && statedMaxGreenS(through) === through.maxGreenS).toBe(isLimit);
+  });
+
+  test.each([
+    ['free', 'Control Type,1,2', [23, 8]],
+    ['coordinated with floating force-offs', 'InhibitMax,1,0,0,0,0,0,0,0,0', [23, 8]],
+    ['coordinated with InhibitMax', 'InhibitMax,1,1,1,1,1,1,1,1,1', [undefined, undefined]],
+  ])('the limits of the side street and its left arrow, %s', (_, row, limitsS) => {
+    const groups = ['S-sr', 'S-l'].flatMap((id) => importNode(withRows(row)).group(id) ?? []);
+    expect(groups.map(statedMaxGreenS)).toEqual(limitsS);
+  });
+
+  test.each([
+    ['a longer split', ['Start,2,40,5', 'End,2,5,40', 'LocalStart,2,0,55'], 30],
+    ['InhibitMax', ['InhibitMax,2,1,1'], undefined],
+  ])('a later plan with %s lifts the limit of the first', (_, rows, limitS) => {
+    const plans = [mainStreet, withRows(...rows)].map((text, k) => ({
+      id: `p${k}`,
+      tables: readTables(text),
+    }));
+    const { intersections } = importUtdf(mainStreet, { name: 'main', plans }).district;
+    const side = intersections[1]?.groups.filter(({ number }) => number === 2);
+    expect(side?.map(statedMaxGreenS)).toEqual([limitS]);
   });
 
   test('the number, street names, passage times and speeds are kept', () => {

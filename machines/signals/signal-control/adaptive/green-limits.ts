@@ -7,7 +7,7 @@ import { statedMaxGreenS } from '../../../../protocol/district/signal-rules.ts';
 import { lampIn, openGreenOf } from '../../intersection-model/green-times.ts';
 import { timingTableOf } from '../../intersection-model/timing-table.ts';
 import { QUEUE_GAP_S } from '../../intersection-model/tuning.ts';
-import { isOpposedTurn } from '../../intersection-model/turn-index.ts';
+import { hasArrow, isOpposedTurn } from '../../intersection-model/turn-index.ts';
 import { listFollowingStages } from '../actuated/actuation.ts';
 import { listBlockedGroups } from '../planner/congestion-policy.ts';
 import type { GreenLimits, TimedView, TrafficView } from '../planner/planner-input.ts';
@@ -70,8 +70,11 @@ const listMaxima = (view: TimedView): Maximum[] => {
     const { id, isCrossing, flashingMs, intergreensMs } = timing;
     const [open, maxS] = [openGreenOf(times, id), statedMaxGreenS(timing.group)];
     if (!open || isCrossing || maxS === undefined) return [];
+    // In a ring, the permissive green of a turn with an arrow belongs to the through phase.
+    const timesArrow = intersection.hasRings && hasArrow(intersection, id);
+    if (timesArrow && open.lamp !== 'green') return [];
     const conflicting = waiting.filter((other) => intergreensMs.has(other));
-    const inS = maxS - (atMs + flashingMs - open.sinceMs) / 1000;
+    const inS = maxS - (atMs + flashingMs - (timesArrow ? open.fromMs : open.sinceMs)) / 1000;
     return conflicting.length > 0 ? { group: id, inS, conflicting } : [];
   });
 };

@@ -54,6 +54,7 @@ test('each signal group has the passage time, amber and recall of its phase', as
   expect(groupOf(district, 2)).toMatchObject({ passageS: 3, amberS: 3.5, recall: 'maximum' });
   expect(groupOf(district, 1)).toMatchObject({ passageS: 1.5, amberS: 3, minGreenS: 5 });
   expect(statedMaxGreenS(groupOf(district, 2))).toBeUndefined();
+  expect(statedMaxGreenS(groupOf(district, 4))).toBe(23);
 });
 
 test('a phase is skipped without a call unless it is coordinated or SUMO recalls it', async () => {

@@ -61,6 +61,15 @@ describe('a maximum green', () => {
     expect(limitsOf(overlapping, ['left'], { greenS: 40 })).toEqual([50, 'main+left', 'side']);
   });
 
+  test.each([
+    ['limits only the arrow of a turn in a ring', { hasRings: true }, 30],
+    ['limits the permissive green of any other turn too', {}, 5],
+  ])('%s', (_, field, holdS) => {
+    const groups = [vehicles('main'), vehicles('left', { maxGreenS: 15 }), vehicles('side')];
+    const turning = fromStages(groups, { stages: ['main+(left)', 'main+left', 'side'] }, field);
+    expect(limitsOf(turning, ['side'], { greenS: 10 })[0]).toBe(holdS);
+  });
+
   test('yields to transit priority', () => {
     const [holdS] = limitsOf(overlapping, ['side'], { greenS: 40, bus: 'main' });
     expect(holdS).toBe(Number.POSITIVE_INFINITY);
