@@ -1,6 +1,6 @@
 /** Tests which signal groups a loop extends. */
 import { expect, test } from 'vitest';
-import { listActuations } from '../../../../../machines/signals/vehicle-detection/calls/actuations.ts';
+import { describeActuations } from '../../../../../machines/signals/vehicle-detection/calls/actuations.ts';
 import { diagnoseSensors } from '../../../../../machines/signals/vehicle-detection/readings/sensor-diagnostics.ts';
 import type { SensorFrame } from '../../../../../protocol/cabinet/sensor-readings.ts';
 import { crossing, fromStages, vehicles } from '../../signal-control/dual-ring.ts';
@@ -20,7 +20,7 @@ const list = (frame: Partial<SensorFrame>, { isForced = false } = {}) => {
     { sensing: 'loops', stepS: 1, readings: [], ...frame },
     { lamps: {}, forcedAmong: (sensors) => new Set(isForced ? sensors : []) },
   );
-  return listActuations(intersection, diagnosis.read, diagnosis);
+  return describeActuations(intersection, diagnosis.read, diagnosis).actuations ?? [];
 };
 
 test.each([
