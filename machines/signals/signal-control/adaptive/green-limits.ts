@@ -22,8 +22,9 @@ export const limitToMaxima = (view: TimedView, next: readonly Stage[]): GreenLim
   const holdS = Math.min(...maxima.map(({ inS }) => inS));
   // A green that continues cannot end before the minimum greens of the next stage have run.
   const keepsMaxima = (to: Stage) =>
-    maxima.every(({ group, inS, conflicting }) => {
-      if (!lampIn(to, group) || conflicting.every((other) => lampIn(to, other))) return true;
+    maxima.every(({ group, timesArrow, inS, conflicting }) => {
+      const continues = timesArrow ? to.green.includes(group) : lampIn(to, group);
+      if (!continues || conflicting.every((other) => lampIn(to, other))) return true;
       return inS >= table.changeOf(current, table.stages.indexOf(to)).minimumEndS;
     });
   const expired = maxima.filter(({ inS }) => inS < expected.stepS);
@@ -58,6 +59,8 @@ const listWaitingGroups = ({ stage, expected, walks }: TrafficView): string[] =>
 /** The time until a green reaches its maximum, and the waiting groups that conflict with it. */
 interface Maximum {
   readonly group: string;
+  /** True if the maximum does not apply to a permissive green. */
+  readonly timesArrow: boolean;
   readonly inS: number;
   readonly conflicting: readonly string[];
 }
@@ -71,11 +74,11 @@ const listMaxima = (view: TimedView): Maximum[] => {
     const [open, maxS] = [openGreenOf(times, id), statedMaxGreenS(timing.group)];
     if (!open || isCrossing || maxS === undefined) return [];
     // In a ring, the permissive green of a turn with an arrow belongs to the through phase.
-    const timesArrow = intersection.hasRings && hasArrow(intersection, id);
+    const timesArrow = intersection.hasRings === true && hasArrow(intersection, id);
     if (timesArrow && open.lamp !== 'green') return [];
     const conflicting = waiting.filter((other) => intergreensMs.has(other));
     const inS = maxS - (atMs + flashingMs - (timesArrow ? open.fromMs : open.sinceMs)) / 1000;
-    return conflicting.length > 0 ? { group: id, inS, conflicting } : [];
+    return conflicting.length > 0 ? { group: id, timesArrow, inS, conflicting } : [];
   });
 };
 

@@ -70,6 +70,16 @@ describe('a maximum green', () => {
     expect(limitsOf(turning, ['side'], { greenS: 10 })[0]).toBe(holdS);
   });
 
+  test('of an arrow lets the turn go on with its permissive green', () => {
+    const groups = ['main', 'oncoming', 'side'].map((id) => vehicles(id));
+    const leading = fromStages(
+      [...groups, vehicles('left', { maxGreenS: 10 })],
+      { stages: ['main+left', 'main+oncoming+(left)', 'side'] },
+      { hasRings: true },
+    );
+    expect(limitsOf(leading, ['oncoming', 'side'])).toEqual([0, 'main+oncoming+(left)', 'side']);
+  });
+
   test('yields to transit priority', () => {
     const [holdS] = limitsOf(overlapping, ['side'], { greenS: 40, bus: 'main' });
     expect(holdS).toBe(Number.POSITIVE_INFINITY);
