@@ -24,6 +24,7 @@ class Network {
   readonly sent: { from: number; to: number; hello: Hello }[] = [];
   readonly #running = new Map<number, PeerExchange>();
   isDropped = (_from: number, _to: number) => false;
+  readAcknowledgedAtMs = (_from: number, _to: number): number | undefined => undefined;
   ignoredCount = 0;
   /** The hosts whose hellos lack the fields of this release. */
   readonly oldHosts = new Set<number>();
@@ -41,6 +42,7 @@ class Network {
         if (this.isDropped(host, to)) return;
         this.clock.setTimeout(() => this.#running.get(to)?.receive(hello, address), 1);
       },
+      readAcknowledgedAtMs: (to) => this.readAcknowledgedAtMs(host, hostOf(to)),
       onFull: () => {
         this.ignoredCount += 1;
       },
@@ -232,6 +234,58 @@ test('delayed copies of the hellos of a process that has left do not reactivate 
   const copies = network.sent.filter(({ from, hello }) => from === 9 && !hello.leaving);
   for (const { hello } of copies) seed.receive(hello, addressOf(9));
   expect(network.peersOf(1)).toEqual([]);
+});
+
+/** Drops the datagrams from 2 to 3. */
+const cutOneWay = (network: Network): void => {
+  network.isDropped = (from, to) => from === 2 && to === 3;
+};
+
+test.each([
+  ['quiet', []],
+  ['0.10.0', [2]],
+])('a %s peer whose hellos are lost stays active while it responds over TCP', (_, oldHosts) => {
+  const network = new Network();
+  for (const host of oldHosts) network.oldHosts.add(host);
+  for (const host of range(1, 3)) network.start(host, 1);
+  network.run(10_000);
+  cutOneWay(network);
+  network.readAcknowledgedAtMs = () => network.clock.now();
+  for (let elapsedMs = 0; elapsedMs < REST_MS; elapsedMs += TICK_MS) {
+    network.run(TICK_MS);
+    network.expectConnected([1, 2, 3]);
+  }
+  const killedAtMs = network.clock.now();
+  network.kill(2);
+  network.readAcknowledgedAtMs = (_, to) => (to === 2 ? killedAtMs : network.clock.now());
+  network.run(PEER_TIMEOUT_MS + 2 * TICK_MS);
+  expect(network.peersOf(3)).toEqual([1]);
+});
+
+test.each([
+  ['has timed out', (network: Network) => network.run(REST_MS)],
+  ['is only listed', (network: Network) => network.start(3, 1)],
+])('a peer that %s becomes active once it responds over TCP', (_, prepare) => {
+  const network = startConnected(3);
+  cutOneWay(network);
+  prepare(network);
+  network.run(6_000);
+  expect(network.peersOf(3)).toEqual([1]);
+  network.readAcknowledgedAtMs = () => network.clock.now();
+  network.run(TICK_MS);
+  expect(network.peersOf(3)).toEqual([1, 2]);
+});
+
+test('a peer that has left is not activated by its last acknowledgements', () => {
+  const network = startConnected(2);
+  const leaver = network.start(3, 1);
+  network.run(10_000);
+  leaver.leave();
+  network.kill(3);
+  const atMs = network.clock.now() + 100;
+  network.readAcknowledgedAtMs = () => atMs;
+  network.run(2 * TICK_MS);
+  network.expectConnected([1, 2]);
 });
 
 test('a host that cannot receive is never activated', () => {

@@ -18,6 +18,10 @@
  * timer is due, when another peer's list lacks it, and when the caller has a reason (`checkPeers`).
  * Any other peer expects a hello in every interval, and sends one.
  *
+ * **One-way links.** Missing hellos show only that datagrams from the peer are lost. If broadcasts to
+ * it ended too, the fault would spread to the direction that works, and alarms would name both. So a
+ * known address is also active while it acknowledges TCP frames, which proves it as an echo does.
+ *
  * **Lost peers.** A peer that leaves or times out is still probed, so that a partition heals and a
  * restarted node is found even if every seed is down. It is probed for a multiple of the time for
  * which it was active: days for a node, and minutes for a command.
@@ -70,6 +74,8 @@ export interface PeerExchangeOptions {
    * of the answered hello identifies the process at that address.
    */
   introduce?(to: Address, cause: 'probe' | 'reply', token?: string): void;
+  /** Returns when the process at a TCP address last acknowledged a frame, on the clock of `now`. */
+  readAcknowledgedAtMs?(tcpAddress: Address): number | undefined;
   /** Called when a peer is ignored because `PEERS_MAX` peers are active. */
   onFull(peer: Address): void;
 }
@@ -147,7 +153,13 @@ export class PeerExchange {
   tick(seeds: readonly Address[]): void {
     const nowMs = this.#options.now();
     for (const [key, peer] of this.#peers) {
-      if (peer.state === 'active' && hasTimedOut(peer, nowMs)) this.#setState(peer, 'lost');
+      if (peer.state === 'active') {
+        if (hasTimedOut(peer, nowMs) && !this.#respondsOverTcp(peer, nowMs))
+          this.#setState(peer, 'lost');
+      } else if (this.#respondsOverTcp(peer, nowMs)) {
+        peer.askedAtMs ??= nowMs;
+        this.#setState(peer, 'active');
+      }
       if (hasElapsed(peer.roundAtMs, HELLO_INTERVAL_MS, nowMs)) endRound(peer, nowMs);
       const isExpired = nowMs - peer.receivedAtMs > computeRetentionMs(peer);
       if (peer.state !== 'active' && isExpired) this.#peers.delete(key);
@@ -221,6 +233,16 @@ export class PeerExchange {
       ({ state, address: { host }, tcpPort: port, isQuiet }) =>
         state === 'active' && filter({ address: { host, port }, isQuiet }),
     );
+  }
+
+  /** True if the peer has acknowledged a frame lately, and well after its last hello. */
+  #respondsOverTcp({ address: { host }, tcpPort, receivedAtMs }: Peer, nowMs: number): boolean {
+    const atMs = this.#options.readAcknowledgedAtMs?.({ host, port: tcpPort });
+    if (atMs === undefined || nowMs - atMs > PEER_TIMEOUT_MS) return false;
+    // A later process may have the same TCP port, but another UDP port.
+    const isSuccessor = (other: Peer) =>
+      other.address.host === host && other.tcpPort === tcpPort && other.receivedAtMs > receivedAtMs;
+    return atMs - receivedAtMs > HELLO_INTERVAL_MS && ![...this.#peers.values()].some(isSuccessor);
   }
 
   /** The list of a new peer is still incomplete, so it is no evidence against anybody. */

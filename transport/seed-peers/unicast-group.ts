@@ -72,6 +72,8 @@ export interface UnicastGroupOptions {
   readonly seeds: readonly Seed[];
   /** If set, addresses are learned only from hellos that are authenticated with these keys. */
   readonly keys: SharedKeys | undefined;
+  /** Returns when the process at a TCP address last acknowledged a frame, by `performance.now`. */
+  readAcknowledgedAtMs?(tcpAddress: Address): number | undefined;
   onMessage(bytes: Uint8Array, host: string): void;
   onStatusChange(message: string): void;
   /** Called for each hello of an address whose key has been rejected for `KEY_REJECTION_MS`. */
@@ -126,6 +128,7 @@ export class UnicastGroup {
         if (this.#isReachable(to)) this.#queue.send(socket, encodeHello(hello, keys), to);
       },
       introduce: (to, cause, token) => this.#introduce(to, cause, token),
+      readAcknowledgedAtMs: (to) => options.readAcknowledgedAtMs?.(to),
       onFull: ({ host }) =>
         this.#log('full', `ignored the peer ${host}: the limit of ${PEERS_MAX} peers is reached`),
     });

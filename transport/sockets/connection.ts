@@ -51,7 +51,7 @@ export class Connection {
   /** The lengths of the frames that have been sent but not yet acknowledged, oldest first. */
   readonly #frameLengths: number[] = [];
   #timeout: NodeJS.Timeout | undefined;
-  #wasAcknowledged = false;
+  #acknowledgedAtMs: number | undefined;
   #isCorked = false;
   #isClosed = false;
 
@@ -93,6 +93,11 @@ export class Connection {
     this.#cork();
     socket.write(encodeFrame(bytes));
     if (this.#frameLengths.push(bytes.length) === 1 && this.#isPeerValid) this.#awaitAck();
+  }
+
+  /** When the peer last acknowledged a frame, by `performance.now`. */
+  get acknowledgedAtMs(): number | undefined {
+    return this.#acknowledgedAtMs;
   }
 
   get unacknowledged(): number {
@@ -155,7 +160,7 @@ export class Connection {
 
   #handleAcks(count: number) {
     if (!this.#isPeerValid) return;
-    this.#wasAcknowledged = true;
+    this.#acknowledgedAtMs = performance.now();
     this.#frameLengths.splice(0, count);
     if (this.unacknowledged > 0) this.#awaitAck();
     else clearTimeout(this.#timeout);
@@ -183,7 +188,7 @@ export class Connection {
   #fail(reason: Loss) {
     if (this.#isClosed) return;
     this.abort();
-    this.#onClose(reason, this.#wasAcknowledged);
+    this.#onClose(reason, this.#acknowledgedAtMs !== undefined);
   }
 }
 

@@ -9,15 +9,16 @@ import { CONNECTIONS_MAX, FLUSH_TIMEOUT_MS } from '../limits.ts';
 import { throttleLog } from '../log-throttle.ts';
 import { parseSeeds } from '../seed-peers/seed-peers.ts';
 import { UnicastGroup } from '../seed-peers/unicast-group.ts';
-import type {
-  Address,
-  Handlers,
-  Loss,
-  Origin,
-  Port,
-  RecipientFilter,
-  SharedKeys,
-  Transport,
+import {
+  type Address,
+  formatAddress,
+  type Handlers,
+  type Loss,
+  type Origin,
+  type Port,
+  type RecipientFilter,
+  type SharedKeys,
+  type Transport,
 } from '../transport.ts';
 import { Connection, canConnectTo } from './connection.ts';
 import { Listener } from './listener.ts';
@@ -88,6 +89,8 @@ interface Group {
 interface Sockets {
   readonly group: Group;
   readonly listener: Listener;
+  /** The outgoing connections, by `HOST:PORT`. */
+  readonly connections: Map<string, Connection>;
   readonly keys: SharedKeys | undefined;
 }
 
@@ -99,7 +102,7 @@ class UdpTcpPort implements Port {
   readonly #handlers: GatedHandlers;
   readonly #keys: SharedKeys | undefined;
   readonly #unsubscribe: (() => void) | undefined;
-  readonly #connections = new Map<string, Connection>();
+  readonly #connections: Map<string, Connection>;
   readonly #backoff = new ReconnectBackoff();
   /**
    * The backoff timers of peers whose connections keep failing. Nothing is sent to these peers
@@ -118,6 +121,7 @@ class UdpTcpPort implements Port {
       onConnection: options.onConnection,
       onError: throttleLog((message) => gated.troubled(message)),
     });
+    const connections = new Map<string, Connection>();
     const callbacks = {
       onMessage: (bytes: Uint8Array, from: string) =>
         gated.heard(bytes, { via: 'all', host: from }),
@@ -133,19 +137,21 @@ class UdpTcpPort implements Port {
             discoveryPort: port,
             seeds,
             keys,
+            readAcknowledgedAtMs: (to) => connections.get(formatAddress(to))?.acknowledgedAtMs,
             onKeyRejected: (from) => gated.onKeyRejected(from),
           }));
       gated.open();
-      return new UdpTcpPort({ group, listener, keys }, gated);
+      return new UdpTcpPort({ group, listener, connections, keys }, gated);
     } catch (error) {
       await listener.close();
       throw error;
     }
   }
 
-  private constructor({ group, listener, keys }: Sockets, handlers: GatedHandlers) {
+  private constructor({ group, listener, connections, keys }: Sockets, handlers: GatedHandlers) {
     this.#group = group;
     this.#listener = listener;
+    this.#connections = connections;
     this.#keys = keys;
     this.#handlers = handlers;
     this.address = listener.address;
@@ -166,14 +172,14 @@ class UdpTcpPort implements Port {
   sendOne(to: Address, bytes: Uint8Array, isDroppable = false) {
     assertFrame(bytes);
     if (!this.#handlers.isOpen) return;
-    const key = `${to.host}:${to.port}`;
+    const key = formatAddress(to);
     if (this.#paused.has(key)) return;
     const connection = this.#connections.get(key) ?? this.#connect(key, to);
     connection?.send(bytes, isDroppable);
   }
 
-  countUnacknowledged({ host, port }: Address): number {
-    return this.#connections.get(`${host}:${port}`)?.unacknowledged ?? 0;
+  countUnacknowledged(to: Address): number {
+    return this.#connections.get(formatAddress(to))?.unacknowledged ?? 0;
   }
 
   async close(): Promise<void> {
