@@ -3,7 +3,7 @@
  * requests. If all of its packets are dropped, the others cannot tell it from a stopped node, so only
  * the follower itself can report the fault.
  */
-import { end, type NodeView, raise, type Watcher } from './watcher.ts';
+import { end, isOwnKeyRevoked, type NodeView, raise, type Watcher } from './watcher.ts';
 
 /** Time alone proves nothing, because this process may have been paused after a request. */
 const UNANSWERED_REQUESTS_MAX = 3;
@@ -33,7 +33,7 @@ export const leaderContactWatcher: Watcher<'leaderContact', Contact> = {
       const isOverdue = at - firstRequestAt >= 2 * node.timing.electionTimeoutMs;
       if (state.unanswered <= UNANSWERED_REQUESTS_MAX || !isOverdue) return { state };
       const address = node.readAddress(leader);
-      if (address === undefined) return { state };
+      if (address === undefined || isOwnKeyRevoked(node)) return { state };
       const reason =
         `the leader ${leader} at ${address} is heard, but does not answer; check that the network and ` +
         'the firewalls of both hosts pass TCP and UDP in both directions, and the MTU';

@@ -8,7 +8,14 @@
  */
 import type { CauseOf } from '../../../protocol/alarm-table.ts';
 import type { FactOf } from '../../../protocol/cluster/event.ts';
-import { endOthers, isActive, type NodeView, raise, type Watcher } from './watcher.ts';
+import {
+  endOthers,
+  isActive,
+  isOwnKeyRevoked,
+  type NodeView,
+  raise,
+  type Watcher,
+} from './watcher.ts';
 
 /** An outsider is reported with its third periodic announcement. In announcement intervals. */
 const REPORT_INTERVALS = 1.5;
@@ -60,10 +67,10 @@ const isSilent = ({ timing }: NodeView, silenceMs: number): boolean =>
   silenceMs > SILENT_INTERVALS * timing.announceMs;
 
 const listReportable = ({ cluster, outsiders }: Outsiders, node: NodeView): Sighting[] => {
-  // A blocked merge has a known cause, and too few nodes are right to form no cluster.
+  // A blocked merge or a revoked key is a known cause, and too few nodes are right to form no cluster.
   const awaitsMajority =
     cluster === '' && 2 * (outsiders.length + 1) <= (node.district.expect ?? 1);
-  if (isActive(node, 'mergeBlocked') || awaitsMajority) return [];
+  if (isActive(node, 'mergeBlocked') || isOwnKeyRevoked(node) || awaitsMajority) return [];
   return outsiders
     .filter(({ firstAt, lastAt }) => lastAt - firstAt >= REPORT_INTERVALS * node.timing.announceMs)
     .slice(0, OUTSIDER_ALARMS_MAX)

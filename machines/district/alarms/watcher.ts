@@ -141,6 +141,10 @@ export const end = <Kind extends AlarmKind>(alarm: Kind, about?: string): End<Ki
 export const isActive = ({ alarms }: NodeView, kind: AlarmKind): boolean =>
   alarms.some(({ alarm }) => alarm === kind);
 
+/** True if the node's own key is revoked. Its peers then refuse it, so no link is to blame. */
+export const isOwnKeyRevoked = ({ alarms }: NodeView): boolean =>
+  alarms.some(({ alarm, about }) => alarm === 'revokedKey' && about === undefined);
+
 /** Ends the active alarms of a kind, except those about the given subjects. */
 export const endOthers = <Kind extends AlarmKind>(
   { alarms }: NodeView,

@@ -35,6 +35,21 @@ test.each([{}, { code: 'latched' }] as const)(
   },
 );
 
+test.each(['links', 'leaderContact', 'outsiders'] as const)(
+  'the watcher %s blames no link if the key of its own node is revoked',
+  (name) => {
+    const [, inputs = []] = watcherCases[name][0] ?? [];
+    const runWithRevokedKey = (holder?: string) => {
+      const { alarms, see, changes } = createWatchedNode();
+      alarms.raise('revokedKey', 'r', holder);
+      see(...inputs);
+      return changes.filter(({ alarm }) => alarm !== 'revokedKey');
+    };
+    expect(runWithRevokedKey()).toEqual([]);
+    expect(runWithRevokedKey('ann')).not.toEqual([]);
+  },
+);
+
 test('a stopped runner leaves no timer', () => {
   const { see, changes, runner } = createWatchedNode();
   see({ type: 'genesis.formed' }, { type: 'wire.revokedKeyUsed', name: 'ann', host: 'h' });
