@@ -2,12 +2,14 @@
 /** The `greenwave` executable. The build writes it to `dist/bin/greenwave.js`. */
 import module from 'node:module';
 import { resolvePackagePath } from '../runtime/files/installation.ts';
+import { detectShortWrites } from '../runtime/io/output-errors.ts';
 import { ignoreHangUpWithoutTerminal } from '../runtime/io/stop-signals.ts';
 import { disableColoursWithoutTerminal } from './output/colour-support.ts';
 import { warnOfStaleBuild } from './stale-build.ts';
 
 // This comes first, because loading the commands takes a second on a small host.
 ignoreHangUpWithoutTerminal();
+detectShortWrites();
 disableColoursWithoutTerminal();
 
 // Node.js 22 and later can cache compiled code. The default cache directory is under /tmp, where

@@ -10,6 +10,7 @@ import { redirectDistrictWarnings } from '../runtime/files/district-warnings.ts'
 import { OperatorError, UnknownOutcomeError } from '../runtime/files/operator-error.ts';
 import { formatSystemError } from '../runtime/files/system-errors.ts';
 import { closeLog, printError } from '../runtime/io/live-output.ts';
+import { watchOutputErrors } from '../runtime/io/output-errors.ts';
 import { setTextLayout } from '../runtime/io/text-layout.ts';
 import { VERSION } from '../runtime/version.ts';
 import { commandGroups, loadCommand } from './commands.ts';
@@ -125,11 +126,7 @@ const reportError = async (
 
 /** Runs the subcommand specified by `args`, and sets the exit code of this process. */
 export const runProgram = async (args: readonly string[]): Promise<void> => {
-  // A reader such as `head` closes the pipe early. Other errors stay uncaught, unless the command
-  // listens for them.
-  process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-    if (error.code !== 'EPIPE' && process.stdout.listenerCount('error') === 1) throw error;
-  });
+  watchOutputErrors();
   redirectDistrictWarnings((message) => printError(`warning: ${message}`));
   if (isatty(1) || isatty(2))
     setTextLayout((await import('../runtime/io/fitted-text.ts')).fitToTerminal);

@@ -122,8 +122,8 @@ const printCsv = async (log: CabinetLog, since: number): Promise<void> => {
     }
     yield header;
   };
-  // Ignore EPIPE: a reader such as `head` closes the pipe early.
+  // `watchOutputErrors` handles the errors of standard output.
   await pipeline(Readable.from(generateChunks()), process.stdout, { end: false }).catch((error) => {
-    if ((error as NodeJS.ErrnoException).code !== 'EPIPE') throw error;
+    if ((error as NodeJS.ErrnoException).syscall !== 'write') throw error;
   });
 };

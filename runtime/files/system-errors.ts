@@ -20,6 +20,7 @@ const CAUSES: Readonly<Record<string, string>> = {
   EACCES: 'permission denied',
   EPERM: 'permission denied',
   EEXIST: 'a file already exists at this path',
+  EFBIG: 'the file is too large',
   EISDIR: 'it is a directory',
   ERR_FS_EISDIR: 'a directory already exists at this path',
   ELOOP: 'too many levels of symbolic links',

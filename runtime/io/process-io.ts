@@ -5,21 +5,23 @@ import { once } from 'node:events';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { resolvePackagePath } from '../files/installation.ts';
 import { HAS_SIGNALS, onStopMessage } from './child-processes.ts';
+import { watchOutputErrors } from './output-errors.ts';
 import { disableSignalDefaults, STOP_SIGNALS } from './stop-signals.ts';
 import { isSupervised, onSupervisorLost } from './supervision.ts';
 import { layOutText } from './text-layout.ts';
 
 /**
- * Creates a function that prints lines to standard output. After the reader closes the stream,
+ * Creates a function that prints lines to standard output. After a write error, further
  * lines are discarded and the process keeps running. Lines fit the terminal unless `isVerbatim`.
  */
 export const createPrinter = ({ isVerbatim = false } = {}): ((line: string) => void) => {
-  let hasReader = true;
+  watchOutputErrors();
+  let isWritable = true;
   process.stdout.on('error', () => {
-    hasReader = false;
+    isWritable = false;
   });
   return (line) => {
-    if (hasReader) process.stdout.write(`${isVerbatim ? line : layOutText(line)}\n`);
+    if (isWritable) process.stdout.write(`${isVerbatim ? line : layOutText(line)}\n`);
   };
 };
 
