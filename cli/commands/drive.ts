@@ -206,7 +206,7 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
   .helpOption(true)
   .document({
     notes: [
-      'A single run is followed by one of the existing program with the same seed, and the ' +
+      'The existing program runs beside a single run, with the same seed, and the ' +
         'summary begins with both delays. A light that sensors should not control stays with SUMO.',
       'Where the existing programs have fixed times, `--seeds` and `--report` also compare with SUMO’s actuated control.',
       '`--red-clearance 0` is meant for comparisons with published benchmarks. With vehicle ' +
@@ -309,7 +309,8 @@ const run = async (file: string, options: Options, command: Command): Promise<bo
   // The process that only restarts this command with V8 flags does not load the simulation.
   const { prepareDrive } = await import('../../studies/drive/drive-setup.ts');
   const { drive } = await import('../../studies/drive/drive-run.ts');
-  const { compareWithExisting } = await import('../../studies/comparison/single-comparison.ts');
+  const { compareWithExisting } = await import('../../studies/runner/existing-run.ts');
+  const { summariseLights } = await import('../../studies/drive/controlled-lights.ts');
   const setup = await asOperatorError(() =>
     prepareDrive(
       file,
@@ -319,17 +320,19 @@ const run = async (file: string, options: Options, command: Command): Promise<bo
   );
   const settings = summariseSettings(command, setup.scenario);
   const diagrams = prepareDiagrams(setup, { ...options, detection: settings.sense });
-  const outcome = await asOperatorError(() =>
-    drive({ ...setup, gui: options.gui, trajectorySpan: diagrams?.span }),
+  const { outcome, existing, ...comparison } = await compareWithExisting(
+    { file, options: toRunOptions(options) },
+    {
+      outcome: asOperatorError(() =>
+        drive({ ...setup, gui: options.gui, trajectorySpan: diagrams?.span }),
+      ),
+      controlledLights: summariseLights(setup).controlledLights,
+      hasEnd: setup.endS !== undefined,
+    },
   );
   const diagramFiles = diagrams
     ? await drawDiagrams(outcome.recording, setup.district, diagrams)
     : [];
-  if (process.stderr.isTTY) printError('running the existing program');
-  const { existing, ...comparison } = await compareWithExisting(
-    { file, options: toRunOptions(options) },
-    outcome,
-  );
   const print = createPrinter();
   const verdict =
     existing && comparison.notCompared === undefined

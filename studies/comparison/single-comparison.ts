@@ -3,12 +3,7 @@
 import type { RunFigures } from '../drive/summary/run-figures.ts';
 import { findInvalidReason } from './invalid-run.ts';
 import { compareRisks, type RiskChanges } from './risk-changes.ts';
-import {
-  computeBaselineTimeoutS,
-  performRun,
-  type StudyFigures,
-  type StudyRun,
-} from './study-run.ts';
+import type { StudyFigures } from './study-run.ts';
 import { findUnservedCounts, type UnservedCount } from './unserved-counts.ts';
 
 export interface WorseLight {
@@ -60,21 +55,3 @@ export const compareRuns = (existing: RunFigures, own: StudyFigures): SingleComp
     ...compareRisks([existing], [own]),
   };
 };
-
-/** Also returns the existing program's run. Never rejects, because the user's own run has succeeded. */
-export const compareWithExisting = (
-  { file, options }: StudyRun,
-  own: StudyFigures,
-): Promise<SingleComparison & { readonly existing?: StudyFigures }> =>
-  performRun({
-    file,
-    options: {
-      ...options,
-      control: 'filed',
-      timedLights: own.controlledLights,
-      timeoutS: computeBaselineTimeoutS(own),
-    },
-  }).then(
-    ({ figures }) => ({ ...compareRuns(figures, own), existing: figures }),
-    (error: Error) => ({ notCompared: `the existing program could not be run: ${error.message}` }),
-  );

@@ -55,15 +55,19 @@ interface Recorder {
   readonly onRecording: (recording: DriveOutcome['recording']) => void;
 }
 
-/** Discards the scenario's own output files, because runs may be concurrent. Throws `OperatorError`. */
+/**
+ * Discards the scenario's own output files, because runs may be concurrent. `stop` ends a baseline
+ * early. Throws `OperatorError`.
+ */
 export const performRun = (
   { file, options }: StudyRun,
   recorder?: Recorder,
+  stop?: AbortSignal,
 ): Promise<StudyResult> =>
   asOperatorError(async () => {
     const { control } = options;
     if (control !== undefined && isBaselineControl(control)) {
-      const figures = await runBaseline({ file, options }, control, recorder);
+      const figures = await runBaseline({ file, options }, control, { recorder, stop });
       return { figures, importWarnings: [] };
     }
     const importWarnings: ImportWarning[] = [];
@@ -84,7 +88,11 @@ export const performRun = (
     return { figures: { ...figures, fallbackPercent }, importWarnings };
   });
 
-const runBaseline = async (run: StudyRun, control: BaselineControl, recorder?: Recorder) => {
+const runBaseline = async (
+  run: StudyRun,
+  control: BaselineControl,
+  { recorder, stop }: { recorder: Recorder | undefined; stop: AbortSignal | undefined },
+) => {
   const { file, options } = run;
   const { timeoutS } = options;
   const setup = await importIfPossible(run);
@@ -92,13 +100,14 @@ const runBaseline = async (run: StudyRun, control: BaselineControl, recorder?: R
   const { endS, measuredFromS } = resolvePeriod(whole, options);
   const scenario = { ...whole, ...(endS !== undefined && { endS }) };
   const baseline = { ...toBaselineOptions(control, options), measuredFromS, timeoutS };
-  const signal = endS === undefined && timeoutS ? AbortSignal.timeout(1000 * timeoutS) : undefined;
+  const timeout = endS === undefined && timeoutS ? AbortSignal.timeout(1000 * timeoutS) : undefined;
+  const signal = AbortSignal.any([timeout, stop].filter((one) => one !== undefined));
   const { recording, figures } = await recordPrograms(
     scenario,
     { intersections: setup?.district.intersections ?? [], span: recorder?.span },
     { ...baseline, signal, programs: formatBaselinePrograms(scenario.roads, baseline) },
   ).catch((error) => {
-    throw signal?.aborted ? createTimeoutError(baseline) : error;
+    throw timeout?.aborted ? createTimeoutError(baseline) : error;
   });
   if (setup) recorder?.onRecording(recording);
   return figures;

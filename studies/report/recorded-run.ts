@@ -12,16 +12,20 @@ export interface RecordedResult extends StudyResult {
 }
 
 /** Throws `OperatorError`. */
-export const performRecordedRun = async ({
-  view,
-  ...run
-}: RecordedRun): Promise<RecordedResult> => {
+export const performRecordedRun = async (
+  { view, ...run }: RecordedRun,
+  stop?: AbortSignal,
+): Promise<RecordedResult> => {
   let timeSpace: TimeSpaceDiagram | undefined;
-  const result = await performRun(run, {
-    span: view?.span,
-    onRecording: (recording) => {
-      timeSpace = view && buildTimeSpace(recording, view, view.span);
+  const result = await performRun(
+    run,
+    {
+      span: view?.span,
+      onRecording: (recording) => {
+        timeSpace = view && buildTimeSpace(recording, view, view.span);
+      },
     },
-  });
+    stop,
+  );
   return { ...result, timeSpace };
 };

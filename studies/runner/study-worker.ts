@@ -13,7 +13,9 @@ const toFailure = (error: unknown): WorkerReply => {
   return { refusal };
 };
 
+const stop = new AbortController();
+process.on('disconnect', () => stop.abort(new OperatorError('the study has ended')));
 process.on('message', async (run: RecordedRun) => {
-  const reply: WorkerReply = await performRecordedRun(run).catch(toFailure);
+  const reply: WorkerReply = await performRecordedRun(run, stop.signal).catch(toFailure);
   if (process.connected) process.send?.(reply);
 });

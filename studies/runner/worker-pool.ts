@@ -14,6 +14,7 @@ export class WorkerPool<
   Run extends { readonly file: string } = RecordedRun,
   Result extends object = RecordedResult,
 > {
+  readonly #workers = new Set<ChildProcess>();
   readonly #idle: ChildProcess[] = [];
   readonly #program: string;
 
@@ -25,15 +26,18 @@ export class WorkerPool<
   /** Starts a further worker if none is idle. Throws `OperatorError` if the run is refused. */
   async perform(run: Run): Promise<Result> {
     const worker = this.#idle.pop() ?? startWorker(this.#program);
+    this.#workers.add(worker);
     const reply = await request<WorkerReply<Result>>(worker, run);
     this.#idle.push(worker);
     if ('refusal' in reply) throw new OperatorError(reply.refusal);
     return reply;
   }
 
-  /** Ends the workers. Call it when no run is in progress. */
+  /** Ends the workers. A run that is in progress rejects. */
   close(): void {
-    for (const worker of this.#idle.splice(0)) if (worker.connected) worker.disconnect();
+    this.#idle.length = 0;
+    for (const worker of this.#workers) if (worker.connected) worker.disconnect();
+    this.#workers.clear();
   }
 }
 

@@ -1,3 +1,4 @@
+/** The caches of `protocol/memoise.ts`. */
 import { expect, test } from 'vitest';
 import { createRecentCache } from '../../protocol/memoise.ts';
 

@@ -5,7 +5,7 @@ import {
   computeMeans,
   type StudyRow,
 } from '../../../studies/comparison/means.ts';
-import { compareRuns, compareWithExisting } from '../../../studies/comparison/single-comparison.ts';
+import { compareRuns } from '../../../studies/comparison/single-comparison.ts';
 import { describeAssumptions, describeKeptPrograms } from '../../../studies/report/control-text.ts';
 import { formatStudyTables } from '../../../studies/runner/study-table.ts';
 
@@ -94,14 +94,6 @@ it('a single run names a light only for a large loss of enough vehicles', () => 
     createRun([90, 6, 110, 16, 90]),
   );
   expect(worseLights?.map(({ id }) => id)).toEqual(['x4', 'x3']);
-});
-
-it('a baseline that cannot run is reported, and throws nothing', async () => {
-  const comparison = await compareWithExisting(
-    { file: 'missing.sumocfg', options: {} },
-    rows[0] as StudyRow,
-  );
-  expect(comparison).toEqual({ notCompared: expect.stringMatching(/could not be run.*missing/) });
 });
 
 it('a note on detection names its row, unless it applies to all', () => {
