@@ -25,7 +25,7 @@ export default defineConfig({
   build: {
     outDir: at('dist/page'),
     emptyOutDir: true,
-    target: 'es2023',
+    target: 'es2025',
     // No asset is inlined, so that the content security policy can forbid all inline content.
     assetsInlineLimit: 0,
     modulePreload: false,

@@ -130,7 +130,7 @@ export const projects = TIERS.flatMap(({ tier, ending, timeoutMs }, tierIndex) =
       ],
       provide: { tier },
       // Transforming the source takes a fifth of a quick run. The cache is keyed by file content.
-      experimental: { fsModuleCache: !usesOldestXState },
+      fsModuleCache: !usesOldestXState,
       testTimeout: timeoutMs,
       hookTimeout: timeoutMs,
       // The default of one second is too short on a busy host.

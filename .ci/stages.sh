@@ -61,33 +61,15 @@ install_container() {
   rm -rf $root.draft
   mkdir -p $root.draft
   if debootstrap --variant=minbase \
-    --include=systemd,systemd-sysv,dbus,udev,iproute2,sudo,procps,libstdc++6 bookworm $root.draft; then
+    --include=systemd,systemd-sysv,dbus,udev,iproute2,sudo,procps,libstdc++6,libatomic1 bookworm $root.draft; then
     mv $root.draft $root
   fi
-}
-
-# Simulations need a quarter less processor time on Node.js 26 than on Node.js 20. If the host has an
-# older Node.js and micromamba, this installs conda-forge's build for `use_faster_node`.
-install_faster_node() {
-  local prefix=$PWD/.ci/tools/node
-  if [ "$(node -p 'parseInt(process.versions.node)')" -ge 24 ] || [ -x "$prefix/bin/node" ]; then
-    return
-  fi
-  micromamba create --quiet --yes --prefix "$prefix" --channel conda-forge nodejs=26 ||
-    echo "Node.js 26 was not installed. Tests in virtual time will use $(node --version)."
-}
-
-# Makes the rest of a stage use that Node.js, if it is installed.
-use_faster_node() {
-  PATH="$PWD/.ci/tools/node/bin:$PATH"
-  echo "Node.js $(node --version)"
 }
 
 # Installs and builds this checkout and the previous release, while Debian's packages are downloaded.
 install_all() {
   install_programs &
   local programs=$!
-  install_faster_node
   npm ci
   node dist/tools/releases/build-previous.js
   wait "$programs"

@@ -4,6 +4,7 @@ import module from 'node:module';
 import { resolvePackagePath } from '../runtime/files/installation.ts';
 import { detectShortWrites } from '../runtime/io/output-errors.ts';
 import { ignoreHangUpWithoutTerminal } from '../runtime/io/stop-signals.ts';
+import { refuseOldNode } from './node-version.ts';
 import { disableColoursWithoutTerminal } from './output/colour-support.ts';
 import { warnOfStaleBuild } from './stale-build.ts';
 
@@ -11,12 +12,11 @@ import { warnOfStaleBuild } from './stale-build.ts';
 ignoreHangUpWithoutTerminal();
 detectShortWrites();
 disableColoursWithoutTerminal();
+refuseOldNode();
 
-// Node.js 22 and later can cache compiled code. The default cache directory is under /tmp, where
-// another user could plant code, so the cache is stored inside the installation.
-if ('enableCompileCache' in module && typeof module.enableCompileCache === 'function') {
-  module.enableCompileCache(resolvePackagePath('dist/code-cache'));
-}
+// The default cache directory is under /tmp, where another user could plant code, so the compiled
+// code is stored inside the installation.
+module.enableCompileCache(resolvePackagePath('dist/code-cache'));
 
 await warnOfStaleBuild();
 

@@ -134,7 +134,6 @@ export const runProgram = async (args: readonly string[]): Promise<void> => {
   const program = await createProgram(argsWithoutHelp.find((arg) => !arg.startsWith('-')));
 
   // Force the exit, because Node.js would wait for open handles even though all output is written.
-  // Node.js 20.20 also busy-loops forever if a TLS connection was reset during a write.
   const forceExit = () => process.exit();
   process.on('exit', forceExit);
   // Node.js prints an unhandled exception only after the listeners of `exit` have returned.

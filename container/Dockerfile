@@ -1,6 +1,6 @@
 # Container image for Greenwave. compose.yaml uses the image to run a lamp driver and a node.
 # The build directory must contain this file and the tarball created by `npm pack` in a clone.
-FROM node:22-slim
+FROM node:26-slim
 COPY greenwave-*.tgz /tmp/
 RUN npm install -g /tmp/greenwave-*.tgz && rm /tmp/greenwave-*.tgz \
   && mkdir -p /run/greenwave /var/lib/greenwave \

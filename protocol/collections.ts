@@ -1,20 +1,10 @@
-/** Operations on maps and objects that the standard library of Node.js 20 lacks. */
+/** Operations on maps and objects that the standard library lacks. */
 
 /** Appends an item to the list under `key`, in place. */
 export const appendTo = <Key, Item>(lists: Map<Key, Item[]>, key: Key, item: Item): void => {
   const list = lists.get(key);
   if (list) list.push(item);
   else lists.set(key, [item]);
-};
-
-/** Groups items by a key, in their order, like `Map.groupBy`. */
-export const groupBy = <Key, Item>(
-  items: Iterable<Item>,
-  keyOf: (item: Item) => Key,
-): Map<Key, Item[]> => {
-  const groups = new Map<Key, Item[]>();
-  for (const item of items) appendTo(groups, keyOf(item), item);
-  return groups;
 };
 
 /** Like `Omit`, but keeps the members of a union apart. */

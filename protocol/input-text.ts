@@ -99,8 +99,7 @@ export class InputDecoder {
         `line ${line} is not valid ${encoding.toUpperCase()}; save the file as UTF-8`,
       );
     }
-    // Without `stream`, Node.js 20 decodes Windows-1252 as Latin-1.
-    const character = new TextDecoder('windows-1252').decode(Uint8Array.of(byte), { stream: true });
+    const character = new TextDecoder('windows-1252').decode(Uint8Array.of(byte));
     return new EncodingError(
       `the file is not encoded in UTF-8: line ${line} contains a byte that is “${character}” in Windows-1252. Save it as UTF-8`,
     );

@@ -7,7 +7,7 @@ on:
     branches: [main]
   pull_request:
   schedule:
-    - cron: '17 2 * * 6'
+    - cron: "17 2 * * 6"
   workflow_dispatch:
 
 # A newer push to the same branch replaces a run that has not finished.
@@ -24,7 +24,7 @@ jobs:
       fail-fast: false
       matrix:
         os: [ubuntu-latest, macos-latest, windows-latest]
-        node: ['20.19', 22, 24, 26, current]
+        node: [26, current]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     # A user's clone may have a space or a tilde in its path.
@@ -51,10 +51,11 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stages: [source quick, programs, network, virtual, upgrade sockets, processes, browser, alone]
+        stages:
+          [source quick, programs, network, virtual, upgrade sockets, processes, browser, alone]
     runs-on: ubuntu-latest
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       # The tests create network namespaces and mount file systems.
       options: --privileged --init
     timeout-minutes: 60
@@ -75,7 +76,7 @@ jobs:
         part: [1, 2, 3, 4, 5, 6]
     runs-on: ubuntu-latest
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --privileged --init
     timeout-minutes: 120
     steps:

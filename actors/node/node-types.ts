@@ -324,5 +324,4 @@ export interface GreenwaveNode {
  * entries up to `index`, or the reasons why the read was rejected.
  */
 export type Reading =
-  | { readonly state: State; readonly index: number }
-  | Pick<Answer, 'problems' | 'transient'>;
+  { readonly state: State; readonly index: number } | Pick<Answer, 'problems' | 'transient'>;

@@ -14,8 +14,7 @@ import type { AppendRequest, LeaseReadRequest } from '../../protocol/cluster/req
 export type Answer = Pick<Only<Fact, 'replica.answered'>, 'index' | 'problems' | 'transient'>;
 
 type ClientRequest =
-  | Omit<AppendRequest, 'owner' | 'ticket'>
-  | Omit<LeaseReadRequest, 'owner' | 'ticket'>;
+  Omit<AppendRequest, 'owner' | 'ticket'> | Omit<LeaseReadRequest, 'owner' | 'ticket'>;
 
 /** The requester id for requests that come from outside the node's state machines. */
 const OPERATOR = 'operator';

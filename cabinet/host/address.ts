@@ -14,7 +14,7 @@ import { connectLocal, hasSocketFiles, type SocketAddress, toEndpoint } from './
 
 /**
  * Maximum length of a socket path in bytes, without the terminating NUL of `sockaddr_un`: on every
- * platform, and on this one. Node.js 20 silently truncates a longer path.
+ * platform, and on this one.
  */
 const PORTABLE_PATH_BYTES_MAX = 103;
 const SOCKET_PATH_BYTES_MAX = process.platform === 'linux' ? 107 : PORTABLE_PATH_BYTES_MAX;

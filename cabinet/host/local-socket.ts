@@ -20,8 +20,7 @@ const SECRET_BYTES = 32;
  * loopback. On Windows, a path stands for a named pipe.
  */
 export type SocketAddress =
-  | { readonly path: string }
-  | { readonly host: string; readonly port: number };
+  { readonly path: string } | { readonly host: string; readonly port: number };
 
 /** False on Windows, where a named pipe has no file and disappears with its process. */
 export const hasSocketFiles = (): boolean => process.platform !== 'win32';

@@ -1,6 +1,5 @@
 /** Summarises the detector lengths of an import in a few lines, however many signals it has. */
 import type { ImportResult } from '../../formats/import/import-result.ts';
-import { groupBy } from '../../protocol/collections.ts';
 import { formatLength } from '../../protocol/length.ts';
 import { formatLines, formatList } from '../../protocol/list-text.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
@@ -17,7 +16,7 @@ export const formatDetectorLengths = ({ district, detectorLengths = [] }: Import
     return lengthM === undefined ? 'none, or unknown' : formatLength(lengthM);
   };
   const ids = district.intersections.flatMap(({ lanes = [] }) => lanes.map(({ id }) => id));
-  const rows = [...groupBy(ids, describe)]
+  const rows = [...Map.groupBy(ids, describe)]
     .sort(([, a], [, b]) => b.length - a.length)
     .map(([length, lanes], k) => {
       const names = k === 0 ? '' : `: ${formatList(lanes, LANES_SHOWN_MAX)}`;

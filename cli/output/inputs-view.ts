@@ -7,7 +7,6 @@ import {
   type Wiring,
 } from '../../gateways/inputs/wiring/wiring.ts';
 import type { LoopLength } from '../../protocol/cabinet/sensor-readings.ts';
-import { groupBy } from '../../protocol/collections.ts';
 import { formatLength } from '../../protocol/length.ts';
 import { formatList } from '../../protocol/list-text.ts';
 import { formatTable } from '../../runtime/io/fitted-table.ts';
@@ -38,7 +37,7 @@ export const summariseWiring = ({ intersection, channels, undetected }: Wiring):
 
 /** Begins a line for each stated length. */
 export const formatLoopLengths = (lengths: readonly LoopLength[]): string =>
-  [...groupBy(lengths, ({ lengthM }) => formatLength(lengthM))]
+  [...Map.groupBy(lengths, ({ lengthM }) => formatLength(lengthM))]
     .map(([length, own]) => `\n  ${length} long: ${formatList(own.map(({ loop }) => loop))}`)
     .join('');
 

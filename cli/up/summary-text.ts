@@ -1,7 +1,6 @@
 /** Formats the last lines of `greenwave up`: its figures, what happened, and whether it was safe. */
 
 import pc from 'picocolors';
-import { groupBy } from '../../protocol/collections.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 import { joinWithAnd } from '../../visualizer/model/wording.ts';
 import { formatLogLine, formatLogTime } from '../output/journal-text.ts';
@@ -14,7 +13,7 @@ const formatRepeats = (count: number): string => (count > 1 ? ` (${count} times)
 
 /** Returns one sentence, in which subjects share a clause if the same happened to them. */
 const formatIncidents = (incidents: readonly Incident[]): string => {
-  const groups = groupBy(incidents, ({ predicate, count }) => `${predicate[0]} ${count}`);
+  const groups = Map.groupBy(incidents, ({ predicate, count }) => `${predicate[0]} ${count}`);
   const clauses = [...groups.values()].flatMap(([first, ...others]) => {
     if (!first) return [];
     const subjects = joinWithAnd([first, ...others].map(({ subject }) => subject));

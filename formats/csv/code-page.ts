@@ -51,8 +51,7 @@ export const detectCodePage = (bytes: Uint8Array, warn?: WarnOfGuess): string =>
   const [best] = analyse(names);
   const encoding =
     (best && best.confidence > NO_EVIDENCE && CODE_PAGES[best.name]) || 'windows-1252';
-  // Without `stream`, Node.js 20 decodes Windows-1252 as Latin-1.
-  const text = new TextDecoder(encoding).decode(names, { stream: true });
+  const text = new TextDecoder(encoding).decode(names);
   const [word] = text.match(/[!-~]{0,20}[^ -~]\S{0,20}/) ?? [];
   warn?.(
     `the file does not state its encoding, and was read as ${encoding}; if “${word}” is misspelt, save it as UTF-8`,

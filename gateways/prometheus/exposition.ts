@@ -2,7 +2,7 @@
  * Formats the metrics of a host in the Prometheus text exposition format. A new registry is created
  * for each scrape, so that no stale series remain for removed peers or cleared alarms.
  */
-import { Counter, Gauge, Registry } from 'prom-client';
+import { Counter, Gauge, Registry } from '@prometheus-io/client';
 import type { HostReading } from './host-reader.ts';
 import { metricTable } from './metric-table.ts';
 

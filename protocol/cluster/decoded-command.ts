@@ -30,11 +30,7 @@ type Meaning<C, K, Present extends keyof C, Absent extends keyof C = never> = {
   Required<Pick<C, Present>>;
 
 type OverloadedKind =
-  | 'district.admit'
-  | 'district.dismiss'
-  | 'order.ready'
-  | 'preempt.clear'
-  | 'priority.call';
+  'district.admit' | 'district.dismiss' | 'order.ready' | 'preempt.clear' | 'priority.call';
 
 /** A command whose kind says what it does. It exists only in memory. */
 export type DecodedCommand =

@@ -25,9 +25,7 @@ import { isOutdatedNode, listMissingFeatures, REQUIRED_FEATURES } from './requir
 import { isVacant } from './roster.ts';
 
 export type NodeFeature =
-  | (typeof REQUIRED_FEATURES)[number]
-  | CabinetNeed['feature']
-  | typeof QUIET_FEATURE;
+  (typeof REQUIRED_FEATURES)[number] | CabinetNeed['feature'] | typeof QUIET_FEATURE;
 
 /** The features of this release. */
 export const NODE_FEATURES: readonly string[] = [

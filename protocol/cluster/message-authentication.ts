@@ -28,13 +28,7 @@ export type Author = 'node' | 'operator';
 
 /** Reasons why authentication fails. Protocol constants: do not reword. */
 export type AuthenticationFault =
-  | 'unsealed'
-  | 'unknown key'
-  | 'forged'
-  | 'revoked'
-  | 'no grant'
-  | 'shared key'
-  | 'holder key';
+  'unsealed' | 'unknown key' | 'forged' | 'revoked' | 'no grant' | 'shared key' | 'holder key';
 
 /**
  * The strings that start and end the MAC field. Between them are the key id, a dot and the
@@ -100,8 +94,7 @@ export interface Authorship {
 
 /** With the fault `revoked`, `holder` has signed the message. */
 export type AuthenticationResult =
-  | Authorship
-  | { readonly fault: AuthenticationFault; readonly holder?: Holder };
+  Authorship | { readonly fault: AuthenticationFault; readonly holder?: Holder };
 
 export interface VerifyOptions {
   /** True for a command in the replicated state, which a rotation or a revocation may have kept. */

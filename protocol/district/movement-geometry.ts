@@ -11,7 +11,6 @@
  */
 
 import { mod } from '../arithmetic.ts';
-import { groupBy } from '../collections.ts';
 import { memoise } from '../memoise.ts';
 import type { DrivingSide, Group, Intersection } from './district.ts';
 import { streetOf } from './queries.ts';
@@ -149,8 +148,8 @@ const placeByGroupIds = (routes: readonly Route[], walks: readonly Route[]): Pla
     const junction = junctions.get(streetOf(from)) ?? from;
     return [placeRoute(route, { junction, entryDeg, exitDeg: entryDeg + turnDeg })];
   });
-  const byExit = groupBy(entered, ({ to }) => streetOf(to));
-  const byApproach = groupBy(entered, ({ from }) => streetOf(from));
+  const byExit = Map.groupBy(entered, ({ to }) => streetOf(to));
+  const byApproach = Map.groupBy(entered, ({ from }) => streetOf(from));
   const streets = { all: entered, byExit, byApproach };
   const placed = entered.map((route) => ({ ...route, exitDeg: estimateExitDeg(route, streets) }));
   const [junction, ...others] = new Set(junctions.values());

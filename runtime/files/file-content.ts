@@ -10,7 +10,7 @@ export const readDescriptorUpTo = (fd: number, bytesMax: number): Buffer | undef
   if (stats.isFile()) return stats.size > bytesMax ? undefined : readFileSync(fd);
   // The system provides only the pages that are written to.
   const buffer = Buffer.allocUnsafeSlow(bytesMax + 1);
-  for (let length = 0; length <= bytesMax; ) {
+  for (let length = 0; length <= bytesMax;) {
     const count = readSync(fd, buffer, length, buffer.length - length, null);
     if (count === 0) return buffer.subarray(0, length);
     length += count;

@@ -35,7 +35,7 @@ const parentPid = Number(process.argv[2]);
 const isOrphaned = () => process.ppid !== parentPid;
 
 const writeAll = async (to: number, bytes: Buffer): Promise<void> => {
-  for (let offset = 0; offset < bytes.length; ) {
+  for (let offset = 0; offset < bytes.length;) {
     try {
       // Write from the thread pool, because a write to a paused terminal blocks.
       const { bytesWritten } = await promisify(write)(to, bytes, offset);

@@ -7,8 +7,7 @@ import { OperatorError } from '../files/operator-error.ts';
 
 /** The output backend of a lamp driver. */
 export type LampsKind =
-  | { readonly kind: 'terminal' | 'memory' }
-  | { readonly kind: 'files'; readonly folder: string };
+  { readonly kind: 'terminal' | 'memory' } | { readonly kind: 'files'; readonly folder: string };
 
 /** Throws except on Linux, whose GPIO files, locks and real-time scheduling a cabinet relies on. */
 export const assertCanDrivePins = (): void => {

@@ -49,13 +49,7 @@ interface OrderRequest {
 
 /** Why an intersection has not confirmed a committed override. */
 export type PendingReason =
-  | 'absent'
-  | 'silent'
-  | 'waiting'
-  | 'lamps'
-  | 'suspended'
-  | 'ended'
-  | 'store';
+  'absent' | 'silent' | 'waiting' | 'lamps' | 'suspended' | 'ended' | 'store';
 
 /** The result of an override at one intersection, as printed with `--json`. */
 export interface OrderResult extends OrderSpec, Partial<OrderExpiry> {

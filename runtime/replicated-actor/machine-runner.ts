@@ -30,8 +30,7 @@ const REJECTIONS_BYTES_MAX = 16_000;
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
 type LocalEvent =
-  | { readonly timer: Timer }
-  | { readonly child: AnyActorRef; readonly event: AnyEventObject };
+  { readonly timer: Timer } | { readonly child: AnyActorRef; readonly event: AnyEventObject };
 
 export interface RunnerOptions {
   readonly steps: MachineSteps;

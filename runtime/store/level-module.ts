@@ -26,7 +26,7 @@ export const loadLevel = async (): Promise<typeof ClassicLevel> => {
       `the native module of LevelDB (classic-level) cannot be loaded on ${process.platform}-${process.arch}: ` +
         `${cause}; no store was changed. If the program is a bundle, keep classic-level external, ` +
         'and install it beside the bundle. Otherwise, install Greenwave again, on a system that meets the ' +
-        'requirements in docs/operate/installation.md (32-bit ARM needs glibc 2.34), or compile ' +
+        'requirements in docs/operate/installation.md, or compile ' +
         'the module with `npm rebuild classic-level --build-from-source`',
     );
   }

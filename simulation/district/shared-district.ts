@@ -54,7 +54,7 @@ const WEIGHTED_COUNTS: readonly NodesPerIntersection[] = [2, 2, 3, 4];
 export const generateNodeCounts = (seed: number, nodes: number): NodesPerIntersection[] => {
   const rng = createRandom(seed, 'sharers');
   const nodeCounts: NodesPerIntersection[] = [];
-  for (let remaining = Math.max(2, nodes); remaining > 0; ) {
+  for (let remaining = Math.max(2, nodes); remaining > 0;) {
     // Never leave a single node for the last intersection, because a shared intersection needs at
     // least two.
     const picked = rng.pick(

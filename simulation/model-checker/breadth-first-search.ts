@@ -90,7 +90,7 @@ class Search {
     const { statesMax = STATES_MAX, progress } = this.#options;
     this.#add(this.#model.initial);
     let next = 0;
-    for (let levelEnd = 1; next < this.#table.size; ) {
+    for (let levelEnd = 1; next < this.#table.size;) {
       if (this.#violation || this.#table.size >= statesMax) break;
       this.#currentId = next;
       this.#prunedCount += this.#model.expand(this.#table.at(next), this.#visit);

@@ -98,7 +98,7 @@ const resultText = (transitions: NodeTransitions, result: TransitionResult): str
  */
 const refine = (behaviours: readonly Behaviour[]): readonly number[] => {
   let classes = behaviours.map(({ observable }) => observable);
-  for (let count = new Set(classes).size; ; ) {
+  for (let count = new Set(classes).size; ;) {
     const finer = new Map<string, number>();
     const next = behaviours.map((behaviour, position) => {
       const text = `${classes[position]}|${behaviour.next.map((at) => classes[at] ?? -1).join()}`;

@@ -130,7 +130,7 @@ export const generateNarrowLinks = ({ seed, nodes, level, untilMs }: ScheduleOpt
   const { meanIntervalMs, forMsMax } = severities[level];
   const rng = createRandom(seed, 'narrow links');
   const faults: Fault[] = [];
-  for (let atMs = 0; ; ) {
+  for (let atMs = 0; ;) {
     atMs += Math.round(-Math.log(1 - rng.next()) * meanIntervalMs * FAULTS_PER_NARROW_LINK);
     if (atMs >= untilMs) return faults;
     faults.push({

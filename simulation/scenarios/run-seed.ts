@@ -175,7 +175,7 @@ export const simulate = async (options: SimulateOptions): Promise<Outcome> => {
   }
   injectFaults(simulation, faults);
   const report = () => progress?.(Math.min(simulation.now(), durationMs), durationMs);
-  for (let nextMs = 0; nextMs < durationMs && simulation.violations.length === 0; ) {
+  for (let nextMs = 0; nextMs < durationMs && simulation.violations.length === 0;) {
     nextMs = Math.min(durationMs, nextMs + PROGRESS_INTERVAL_MS);
     await simulation.run(nextMs, report);
     report();

@@ -17,9 +17,9 @@ export interface ShrinkOptions {
 export const shrink = async ({ indices, fails, runsMax }: ShrinkOptions): Promise<number[]> => {
   let smallest = [...indices];
   let runs = 0;
-  for (let size = Math.ceil(smallest.length / 2); size >= 1 && smallest.length > 0; ) {
+  for (let size = Math.ceil(smallest.length / 2); size >= 1 && smallest.length > 0;) {
     let hasShrunk = false;
-    for (let from = 0; from < smallest.length; ) {
+    for (let from = 0; from < smallest.length;) {
       if (runs >= runsMax) return smallest;
       runs += 1;
       const candidate = [...smallest.slice(0, from), ...smallest.slice(from + size)];

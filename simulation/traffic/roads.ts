@@ -3,7 +3,6 @@
  * and the turns that each lane allows. Streets that the file does not describe default to
  * right-hand traffic in which most vehicles go straight.
  */
-import { groupBy } from '../../protocol/collections.ts';
 import type { Intersection, Link } from '../../protocol/district/district.ts';
 import {
   direction,
@@ -153,7 +152,7 @@ const addPlainLanes = (road: RoadDraft, count: number, lanes: Lane[]): void => {
 };
 
 const groupTurnChoices = (lanes: readonly Lane[]): TurnChoice[] => {
-  const byDestination = groupBy(
+  const byDestination = Map.groupBy(
     lanes.flatMap(({ turns }) => turns),
     ({ direction, to }) => `${direction} ${to.id}`,
   );

@@ -6,7 +6,6 @@
  * the served traffic with the count would also include the randomness of the arrivals. The check
  * therefore counts the vehicles that are still waiting at the end.
  */
-import { groupBy } from '../../protocol/collections.ts';
 import { formatList } from '../../protocol/list-text.ts';
 import type { RunFigures } from '../drive/summary/run-figures.ts';
 import { computeMean } from './statistics.ts';
@@ -33,7 +32,7 @@ export const findUnservedCounts = (
   runs: readonly Pick<RunFigures, 'movements'>[],
 ): UnservedCount[] => {
   const all = runs.flatMap(({ movements = [] }) => movements);
-  return [...groupBy(all, ({ node, movement }) => `${node} ${movement}`).values()]
+  return [...Map.groupBy(all, ({ node, movement }) => `${node} ${movement}`).values()]
     .flatMap((own) => {
       const [first] = own;
       if (!first?.countedVph) return [];

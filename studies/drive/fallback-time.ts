@@ -3,7 +3,6 @@
  * stage controllers directly, because a journal would slow the run down.
  */
 import { followsPhases } from '../../actors/observability/node-forecast.ts';
-import { groupBy } from '../../protocol/collections.ts';
 import { MODE_REASONS, type ModeReport } from '../../protocol/control-mode.ts';
 import { CONTROLS, type Intersection } from '../../protocol/district/district.ts';
 import { formatList } from '../../protocol/list-text.ts';
@@ -71,7 +70,7 @@ interface RunWithFallback {
 /** Returns one text for each reason that occurred in any of the runs. */
 export const describeFallbackReasons = (runs: readonly RunWithFallback[]): string[] => {
   const all = runs.flatMap(({ fallbackReasons = [] }) => fallbackReasons);
-  return [...groupBy(all, ({ reason }) => reason)].map(([reason, same]) => {
+  return [...Map.groupBy(all, ({ reason }) => reason)].map(([reason, same]) => {
     const ids = new Set(same.flatMap(({ intersections }) => intersections));
     return `at ${formatList([...ids])}: ${REASON_TEXTS[reason] ?? reason}`;
   });

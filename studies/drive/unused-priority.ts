@@ -1,7 +1,6 @@
 /** Warns where main-street priority has no effect in a run, or only in a part of it. */
 
 import type { Warning } from '../../formats/import/imported-district.ts';
-import { groupBy } from '../../protocol/collections.ts';
 import type { DistrictFile, Intersection } from '../../protocol/district/district.ts';
 import { type ConfiguredPlan, hasCoordinatedGroups } from '../../protocol/district/plan.ts';
 import { findMainStreetWarnings } from '../../protocol/district/timing-warnings.ts';
@@ -13,7 +12,7 @@ export const findUnusedPriority = ({ intersections, plans = [] }: DistrictFile):
     const message = findMainStreetWarnings(one, plans)[0]?.message ?? describeGaps(one, plans);
     return message ? [{ id: one.id, message }] : [];
   });
-  return [...groupBy(warnings, ({ message }) => message)].map(([message, same]) => ({
+  return [...Map.groupBy(warnings, ({ message }) => message)].map(([message, same]) => ({
     place: formatList(same.map(({ id }) => id)),
     message,
   }));

@@ -7,7 +7,6 @@
 
 import { DETECTOR_ON } from '../../formats/event-log/event-codes.ts';
 import { sumOf } from '../../protocol/arithmetic.ts';
-import { groupBy } from '../../protocol/collections.ts';
 import { Bins } from './bins.ts';
 import type { Measure } from './measure.ts';
 import { median, SlidingMedian } from './median.ts';
@@ -94,10 +93,10 @@ const decompose = (counts: readonly BinCount[], binMs: number): DecomposedCount[
     const isCounted = window.size >= WINDOW_DATA_MS_MIN / binMs;
     return at < begin + WEEK_MS ? [] : [{ bin, at, total, level, isCounted, rest: total - level }];
   });
-  const byTime = groupBy(detrended, ({ at }) => at % DAY_MS);
+  const byTime = Map.groupBy(detrended, ({ at }) => at % DAY_MS);
   const dailySeasonality = computeMedians(byTime, ({ rest }) => rest);
   const weeklySeasonality = computeMedians(
-    groupBy(detrended, ({ at }) => at % WEEK_MS),
+    Map.groupBy(detrended, ({ at }) => at % WEEK_MS),
     ({ at, rest }) => rest - (dailySeasonality.get(at % DAY_MS) ?? 0),
   );
   return detrended

@@ -75,7 +75,8 @@ export const runBaselinePrograms = async (scenario: SumoScenario, options: Basel
     if (stderr === undefined || !links) throw error;
     if (killed) throw createTimeoutError(options);
     const cause =
-      formatErrorOutput(links.restorePaths(stderr)) || ` it ended with ${signal ?? `code ${code}`}`;
+      formatErrorOutput(links.restorePaths(String(stderr))) ||
+      ` it ended with ${signal ?? `code ${code}`}`;
     const message = `SUMO failed on ${file}:${cause}`;
     throw await explainFailure(message, scenario, process.env);
   } finally {

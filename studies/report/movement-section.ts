@@ -1,7 +1,6 @@
 /** Renders the delay and the queue of each movement of a Synchro file. */
 import { convertLength, type LengthUnit } from '../../formats/sumo/io/street-record.ts';
 import { joinStreets, withStreet } from '../../formats/sumo/network/approach-names.ts';
-import { groupBy } from '../../protocol/collections.ts';
 import type { MovementDelay } from '../drive/summary/output-figures.ts';
 import { compare, formatChange, formatEstimate, formatNumber, type Pair } from './comparison.ts';
 import { type Content, html, row } from './html.ts';
@@ -12,7 +11,7 @@ const TURN_ORDER = ['U', 'L2', 'L', 'T', 'R', 'R2'];
 /** Keeps the order of the approaches, and lists the turns of each from left to right. */
 const sortTurns = (movements: readonly MovementDelay[]): MovementDelay[] => {
   const rankOf = ({ movement }: MovementDelay) => TURN_ORDER.indexOf(movement.slice(2));
-  return [...groupBy(movements, ({ edge }) => edge).values()].flatMap((turns) =>
+  return [...Map.groupBy(movements, ({ edge }) => edge).values()].flatMap((turns) =>
     turns.sort((a, b) => rankOf(a) - rankOf(b)),
   );
 };
@@ -62,7 +61,7 @@ export const renderMovements = (pair: Pair, unit: LengthUnit): Content => {
     `Queue after (${unit})`,
   ];
   const nodes = sortAlongStreet(
-    [...groupBy(movements, ({ node }) => node)],
+    [...Map.groupBy(movements, ({ node }) => node)],
     ([id]) => id,
     pair.before,
   );

@@ -161,7 +161,7 @@ export class ModelSearch {
   ): Promise<Estimated> {
     let best = start;
     for (let sweep = 0; sweep < sweeps; sweep += 1) {
-      for (let waiting = this.movable; waiting.length > 0; ) {
+      for (let waiting = this.movable; waiting.length > 0;) {
         const group = this.#drawGroup(waiting);
         best = await this.#step(
           best,

@@ -90,7 +90,7 @@ const shortenInTurn = (
   let safeS = existingS.map((durationS, k) => Math.max(durationS, minimumsS[k] ?? 0));
   for (const [k, minS] of minimumsS.entries()) {
     let lowS = Math.ceil(minS);
-    for (let trialS = lowS; lowS < (safeS[k] ?? 0); ) {
+    for (let trialS = lowS; lowS < (safeS[k] ?? 0);) {
       if (keepsRules(safeS.with(k, trialS))) safeS = safeS.with(k, trialS);
       else lowS = trialS + 1;
       trialS = Math.floor((lowS + (safeS[k] ?? 0)) / 2);

@@ -7,7 +7,6 @@ import { WALK_S } from '../../formats/sumo/import/phase-classes.ts';
 import { WALK_MPS } from '../../formats/sumo/import/signal-times.ts';
 import type { SumoNetwork } from '../../formats/sumo/network/sumo-network.ts';
 import type { SumoProgram } from '../../formats/sumo/programs/signal-programs.ts';
-import { groupBy } from '../../protocol/collections.ts';
 
 /** The walk plus the time to cross, by link index. */
 export type UnstatedCrossings = ReadonlyMap<number, number>;
@@ -16,7 +15,7 @@ export type UnstatedCrossings = ReadonlyMap<number, number>;
 export const createCrossingEstimator = ({ edges, connections }: SumoNetwork) => {
   const lanes = [...edges.values()].flatMap((edge) => edge.lanes);
   const lengthsM = new Map(lanes.map(({ id, lengthM }) => [id, lengthM]));
-  const byLight = groupBy(connections, ({ signal }) => signal?.light);
+  const byLight = Map.groupBy(connections, ({ signal }) => signal?.light);
   return ({ light, stated }: SumoProgram): UnstatedCrossings => {
     const own = byLight.get(light) ?? [];
     if (stated?.crossings?.length || own.some(({ to }) => edges.get(to)?.use === 'crossing'))

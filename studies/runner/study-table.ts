@@ -1,6 +1,5 @@
 /** Formats the means of a traffic study as tables. */
 
-import { groupBy } from '../../protocol/collections.ts';
 import { formatExclusion } from '../../protocol/retiming-exclusion.ts';
 import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
 import {
@@ -102,7 +101,7 @@ const listDetectionNotes = (runs: readonly StudyRow[]): string[] => {
     (run.detectionNotes ?? []).map(({ message }) => ({ message, row: formatConfiguration(run) })),
   );
   const rowCount = new Set(notes.map(({ row }) => row)).size;
-  return [...groupBy(notes, ({ message }) => message)].map(([message, own]) => {
+  return [...Map.groupBy(notes, ({ message }) => message)].map(([message, own]) => {
     const rows = [...new Set(own.map(({ row }) => row))];
     return rows.length < rowCount ? `${rows.join(', ')}: ${message}` : message;
   });
@@ -126,7 +125,7 @@ const formatScenario = (
       ? `${formatConfiguration(mean)} gets no percentage, because ${mean.notCompared}`
       : [],
   );
-  const fallbacks = [...groupBy(runs, formatConfiguration)].flatMap(([name, own]) =>
+  const fallbacks = [...Map.groupBy(runs, formatConfiguration)].flatMap(([name, own]) =>
     describeFallbackReasons(own).map((text) => `${name} fell back ${text}`),
   );
   const hints = runs.some(({ keptPrograms = [] }) => keptPrograms.length > 0)

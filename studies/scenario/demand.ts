@@ -8,7 +8,6 @@
 import type { Warn } from '../../formats/synchro/utdf/cells.ts';
 import { SynchroError } from '../../formats/synchro/utdf/tables.ts';
 import { sumOf } from '../../protocol/arithmetic.ts';
-import { groupBy } from '../../protocol/collections.ts';
 import { createRandom } from '../../simulation/district/random.ts';
 import type { Layout, Road, RoadTurn } from './layout.ts';
 
@@ -25,8 +24,8 @@ const LANE_VPH_MAX = 2400;
 
 /** Throws `SynchroError` if no signal has volumes. */
 export const buildRoutes = (layout: Layout, warn: Warn): Route[] => {
-  const entering = groupBy(layout.turns, ({ to }) => to);
-  const leaving = groupBy(layout.turns, ({ from }) => from);
+  const entering = Map.groupBy(layout.turns, ({ to }) => to);
+  const leaving = Map.groupBy(layout.turns, ({ from }) => from);
   const volumes = completeVolumes(layout, entering, warn);
   const random = createRandom(1, 'routes');
   const balances = layout.roads.map((road) => {

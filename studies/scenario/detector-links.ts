@@ -7,7 +7,6 @@
 
 import type { SumoConnection, SumoNetwork } from '../../formats/sumo/network/sumo-network.ts';
 import type { SumoProgram } from '../../formats/sumo/programs/signal-programs.ts';
-import { groupBy } from '../../protocol/collections.ts';
 import type { Layout } from './layout.ts';
 import type { EdgesOf } from './road-edges.ts';
 
@@ -50,7 +49,7 @@ const listUndetectedLanes = ({ layout, edgesOf, network, programs }: ProgrammedN
   const nema = new Map(programs.flatMap((one) => (one.type === 'NEMA' ? [[one.light, one]] : [])));
   const listStates = ({ signal }: SumoConnection) =>
     (signal && nema.get(signal.light)?.phases.map(({ state }) => state[signal.link])) ?? [];
-  const leaving = groupBy(network.connections, ({ from }) => from);
+  const leaving = Map.groupBy(network.connections, ({ from }) => from);
   return layout.roads.flatMap((road) => {
     const from = edgesOf(road).last.id;
     const turns = leaving.get(from) ?? [];

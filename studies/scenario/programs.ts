@@ -18,7 +18,6 @@ import { readControllers } from '../../formats/synchro/utdf/controller-reader.ts
 import type { LaneColumn } from '../../formats/synchro/utdf/lane-column.ts';
 import { defaultExitOf, type Movement } from '../../formats/synchro/utdf/movements.ts';
 import type { Tables } from '../../formats/synchro/utdf/tables.ts';
-import { groupBy } from '../../protocol/collections.ts';
 import type { DistrictFile, Intersection } from '../../protocol/district/district.ts';
 import { numbersOf } from '../../protocol/district/numbers.ts';
 import { memoiseLatest } from '../../protocol/memoise.ts';
@@ -47,7 +46,7 @@ export const importSignals = memoiseLatest((layout: Layout, tables: Tables) => {
       .filter(({ id }) => only.includes(id))
       .map((controller) => [controller.id, readActuation(tables, controller)]),
   );
-  const turnsByNode = groupBy(layout.turns, ({ column }) => column.node);
+  const turnsByNode = Map.groupBy(layout.turns, ({ column }) => column.node);
   const importWith = (replacements: readonly Controller[]) => {
     const imported = importTables(tables, {
       name: 'corridor',

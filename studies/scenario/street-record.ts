@@ -6,7 +6,6 @@ import { farEndOf, readLaneDetectors } from '../../formats/synchro/utdf/lane-det
 import { readUnits } from '../../formats/synchro/utdf/streets.ts';
 import type { Tables } from '../../formats/synchro/utdf/tables.ts';
 import { roundToHundredths } from '../../protocol/arithmetic.ts';
-import { groupBy } from '../../protocol/collections.ts';
 import type { Layout } from './layout.ts';
 import type { EdgesOf } from './road-edges.ts';
 
@@ -37,7 +36,7 @@ export const recordStreet = (tables: Tables, streets: Streets, warn: Warn): Stre
 /** Returns the name of the most approaches. A single intersection gets both of its streets. */
 const nameStreet = ({ roads }: Layout): string => {
   const names = roads.flatMap(({ lanes, links }) => (lanes.length > 0 && links.at(-1)?.name) || []);
-  const counts = [...groupBy(names, (name) => name)];
+  const counts = [...Map.groupBy(names, (name) => name)];
   const most = Math.max(...counts.map(([, { length }]) => length));
   return counts.flatMap(([name, { length }]) => (length === most ? name : [])).join(' & ');
 };

@@ -12,7 +12,7 @@ test('createNode can be bundled for the browser without any Node.js module', asy
     build: {
       write: false,
       minify: false,
-      target: 'es2023',
+      target: 'es2025',
       lib: { entry, formats: ['es'], fileName: 'node' },
       rolldownOptions: { onwarn: ({ message }) => warnings.push(message) },
     },

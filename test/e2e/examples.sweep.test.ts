@@ -98,7 +98,7 @@ const outputPattern = (text: string): RegExp =>
   );
 
 const until = async (is: () => boolean, what: string) => {
-  for (const start = performance.now(); !is(); ) {
+  for (const start = performance.now(); !is();) {
     if (performance.now() - start > WAIT_MS) throw new Error(`timed out waiting for ${what}`);
     await new Promise((resolve) => setTimeout(resolve, 100));
   }

@@ -77,7 +77,7 @@ export class InstalledProject {
 
   /** Compiles the programs strictly, together with the declarations of all packages. */
   compile(...options: string[]): void {
-    const strict = ['--strict', '--module', 'nodenext', '--target', 'es2023', '--types', 'node'];
+    const strict = ['--strict', '--module', 'nodenext', '--target', 'es2025', '--types', 'node'];
     const files = ['worker.ts', 'inspected.ts', 'simulation.ts', 'wrapped.ts', 'misuse.ts'];
     this.run(locateTool('tsc'), '--ignoreConfig', ...strict, ...options, ...files);
   }

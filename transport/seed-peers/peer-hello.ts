@@ -50,11 +50,7 @@ export interface Hello {
 
 /** Why a hello was rejected. */
 export type HelloFault =
-  | 'malformed'
-  | 'missing MAC'
-  | 'unexpected MAC'
-  | 'wrong key'
-  | 'rate limit';
+  'malformed' | 'missing MAC' | 'unexpected MAC' | 'wrong key' | 'rate limit';
 
 /** Parses `IP:PORT`. Returns undefined unless it is a unicast address in canonical form. */
 export const parseAddress = (text: string): Address | undefined => {

@@ -136,7 +136,7 @@ export class Connection {
 
   /** Releases the queued frames, unless the peer has failed to authenticate. */
   #start(isPeerValid: PeerCheck | undefined) {
-    // Node.js 20 crashes if the TCP socket is reset from within the handshake's callback.
+    // The TLS layer still uses the TCP socket during the handshake's callback, so the reset waits.
     if (!isPeerValid) return void setImmediate(() => this.#fail('unreachable'));
     this.#isPeerValid = isPeerValid;
     this.#awaitAck();

@@ -132,7 +132,7 @@ export class Listener {
       disconnect('timed out waiting for the first frame'),
     );
     socket
-      .on('data', (chunk) => {
+      .on('data', (chunk: Buffer) => {
         let frames = 0;
         const isReadable = reader.read(chunk, (frame) => {
           frames += 1;

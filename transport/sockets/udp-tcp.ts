@@ -195,8 +195,7 @@ class UdpTcpPort implements Port {
     ]);
     await Promise.race([flushed, delay(FLUSH_TIMEOUT_MS)]);
     for (const connection of connections) connection.abort();
-    // Wait with a timeout: Node.js 20 may never emit `close` for a TLS connection that is reset
-    // during a write.
+    // Wait with a timeout: a TLS connection that is reset during a write may never emit `close`.
     await Promise.race([flushed, delay(FLUSH_TIMEOUT_MS)]);
   }
 

@@ -31,8 +31,7 @@ export interface PlaybackFrame {
  * reaches the current time (`replay`).
  */
 export type PlaybackMode =
-  | { readonly kind: 'live' }
-  | { readonly kind: 'still' | 'replay'; readonly atMs: number };
+  { readonly kind: 'live' } | { readonly kind: 'still' | 'replay'; readonly atMs: number };
 
 export interface Selection {
   readonly node?: string | undefined;

@@ -10,9 +10,7 @@ import type { EventObject } from 'xstate';
  * function.
  */
 export type Reference =
-  | string
-  | { readonly type: string; readonly params?: unknown }
-  | ((...args: never[]) => unknown);
+  string | { readonly type: string; readonly params?: unknown } | ((...args: never[]) => unknown);
 
 /** A state node of a machine. */
 export interface ChartState {

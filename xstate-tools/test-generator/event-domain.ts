@@ -12,8 +12,7 @@ export type Context = Readonly<Record<string, unknown>>;
  * of the machine's context and the event's preceding fields.
  */
 export type Values =
-  | readonly unknown[]
-  | ((context: Context, partialEvent: Fields) => readonly unknown[]);
+  readonly unknown[] | ((context: Context, partialEvent: Fields) => readonly unknown[]);
 
 export type EventMove = Move & { readonly type: 'receive' };
 

@@ -5,7 +5,6 @@
  */
 
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
-import { groupBy } from '../../protocol/collections.ts';
 import { listStateNodes, listTransitions, pathOf } from './chart-elements.ts';
 
 /** Lists the states that may become active together with `node`. It errs towards too many. */
@@ -24,7 +23,7 @@ export const findUnreachable = (machine: AnyStateMachine): ((name: string) => bo
   const selectable = transitions.filter(({ branch }, k) =>
     transitions.slice(k - branch, k).every(({ definition }) => definition.guard),
   );
-  const bySource = groupBy(selectable, ({ definition }) => definition.source);
+  const bySource = Map.groupBy(selectable, ({ definition }) => definition.source);
   const states = new Set<AnyStateNode>([machine.root]);
   const reachable = new Set<string>();
   for (const node of states) {

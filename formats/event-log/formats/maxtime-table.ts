@@ -2,7 +2,7 @@
  * Reads the XML that MAXTIME controllers serve at `/v1/asclog/xml/full`. Each event is an `Event`
  * element with its time, code and parameter as attributes.
  */
-import sax from 'sax';
+import { SAXParser } from 'sax';
 import { LogError } from '../log-error.ts';
 import { formatCount } from '../message-text.ts';
 import type { Cells, TableReader } from './table.ts';
@@ -13,7 +13,7 @@ const HEADER = ['TimeStamp', 'EventId', 'Parameter'];
 export const GAP_LENGTH_MAX = 500_000;
 
 export const readMaxtimeTable: TableReader = async function* (source, _, { note }) {
-  const parser = sax.parser(true);
+  const parser = new SAXParser(true);
   let rows: Cells[] = [];
   let lines: number[] = [];
   /** The position of the last event in the text. */

@@ -4,7 +4,6 @@
  * permissive in both phases.
  */
 
-import { groupBy } from '../../../protocol/collections.ts';
 import { memoise } from '../../../protocol/memoise.ts';
 import { type PhasedGroup, timingPhasesOf } from '../../synchro/import/signal-groups.ts';
 import type { ActuatedPhase } from '../../synchro/utdf/actuation.ts';
@@ -105,7 +104,7 @@ const resolveConcurrentPhases = (
 };
 
 const indexDetectorLinks = memoise((connections: readonly SumoConnection[]) =>
-  groupBy(
+  Map.groupBy(
     connections.filter(({ isDetectorLink }) => isDetectorLink),
     ({ signal }) => signal?.light,
   ),

@@ -1,5 +1,4 @@
 /** Follows the roads that traffic can take after it has entered a junction. */
-import { groupBy } from '../../../protocol/collections.ts';
 import type { Point, SumoConnection, SumoEdge, SumoNetwork } from '../network/sumo-network.ts';
 
 /** One edge of a road, and the connection by which traffic enters it. */
@@ -50,12 +49,12 @@ export const createRoadSearch = ({ edges, junctions, connections }: SumoNetwork)
   const movements = connections.filter(
     ({ from, to, isDetectorLink }) => isNormal(from) && isNormal(to) && !isDetectorLink,
   );
-  const internal = groupBy(
+  const internal = Map.groupBy(
     connections.filter(({ from }) => !isNormal(from)),
     ({ from }) => from,
   );
-  const byEdge = groupBy(movements, ({ from }) => from);
-  const byJunction = groupBy(movements, ({ from }) => edges.get(from)?.end);
+  const byEdge = Map.groupBy(movements, ({ from }) => from);
+  const byJunction = Map.groupBy(movements, ({ from }) => edges.get(from)?.end);
   const exitsOf = (edge: string) => byEdge.get(edge) ?? [];
   const measureJunctionM = ({ via = '' }: SumoConnection): number => {
     const second = internal.get(via.replace(/_\d+$/, ''))?.[0]?.via ?? '';

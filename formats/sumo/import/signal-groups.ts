@@ -25,7 +25,6 @@
  * groups cannot express this, so such groups are split into single links, which keeps the network's
  * safe stages possible.
  */
-import { groupBy } from '../../../protocol/collections.ts';
 import type { Group } from '../../../protocol/district/district.ts';
 import { hasPair } from '../../../protocol/district/signal-rules.ts';
 import { numberDuplicates } from '../../import/group-names.ts';
@@ -64,7 +63,7 @@ export const groupSignals = (
   phases: readonly CheckedPhase[],
   edges: SumoNetwork['edges'],
 ): SignalGroup[] => {
-  const signalsByKey = groupBy(light.signals, (signal) => groupingKey(signal, phases));
+  const signalsByKey = Map.groupBy(light.signals, (signal) => groupingKey(signal, phases));
   const candidates = [...signalsByKey.values()].flatMap((signals) =>
     partitionByFoes(light, signals),
   );

@@ -138,7 +138,7 @@ const buildSteps = (
  */
 const removeBriefSteps = (steps: readonly Step[]): Step[] => {
   const remaining = [...steps];
-  for (let k = 0; k < remaining.length && remaining.length > 1; ) {
+  for (let k = 0; k < remaining.length && remaining.length > 1;) {
     const at = (index: number) => remaining[(index + remaining.length) % remaining.length] as Step;
     const [before, step, after] = [at(k - 1), at(k), at(k + 1)];
     const adjacentGreens = new Set([...greenGroupsOf(before.stage), ...greenGroupsOf(after.stage)]);

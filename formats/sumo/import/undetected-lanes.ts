@@ -3,7 +3,6 @@
  * Networks from OpenStreetMap often have lanes of less than a metre before a stop line. The first
  * vehicle then waits inside the previous junction, and would never place a call.
  */
-import { groupBy } from '../../../protocol/collections.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { Warning } from '../../import/imported-district.ts';
 import { canDetectFirstVehicle } from '../detectors.ts';
@@ -26,7 +25,7 @@ export const recallUndetectedLanes = <T extends Intersection>(
         recalled.has(`${intersection.id} ${group.id}`) ? { ...group, recall: 'minimum' } : group,
       ),
     })),
-    warnings: [...groupBy(lanes, ({ intersection }) => intersection)].map(([place, own]) => {
+    warnings: [...Map.groupBy(lanes, ({ intersection }) => intersection)].map(([place, own]) => {
       const groups = [...new Set(own.flatMap((lane) => lane.groups))];
       const ids = own.map(({ id }) => id).join(', ');
       const subject = own.length === 1 ? `lane ${ids} is` : `lanes ${ids} are`;

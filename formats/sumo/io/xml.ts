@@ -3,7 +3,7 @@
  * entities, and follows no external references. It limits the nesting depth, the number of
  * attributes and the length of values.
  */
-import sax from 'sax';
+import { SAXParser } from 'sax';
 import { SumoError } from './error.ts';
 
 /** Maximum nesting depth. SUMO's own files are four levels deep. */
@@ -14,11 +14,8 @@ export const ATTRIBUTES_MAX = 256;
 export const VALUE_CHARACTERS_MAX = 2 * 1024 ** 2;
 /** Maximum length of the text from one tag or comment to the next. It ends the search in other files. */
 export const GAP_CHARACTERS_MAX = 4 * VALUE_CHARACTERS_MAX;
-/**
- * Raises the buffer limit of the `sax` parser, so that Greenwave's own length limit is reached
- * first. The type definitions of `sax` do not declare this setting.
- */
-Object.assign(sax, { MAX_BUFFER_LENGTH: 2 * VALUE_CHARACTERS_MAX });
+/** The parser's own limit is higher than ours, so that our message reports a long value. */
+const PARSER_OPTIONS = { maxBufferLength: 2 * VALUE_CHARACTERS_MAX, strictEntities: true };
 
 /** Attribute names that would corrupt the object in which the parser collects attributes. */
 const FORBIDDEN_ATTRIBUTES = new Set(['__proto__', 'hasOwnProperty']);
@@ -56,13 +53,15 @@ const throwSumoError = (message: string): never => {
 /** Creates a streaming XML parser whose errors include the line number. */
 export const createXmlReader = (handler: XmlHandler): XmlReader => {
   const { open, content, instruction, fail = throwSumoError } = handler;
-  const parser = sax.parser(true);
+  const parser = new SAXParser(true, PARSER_OPTIONS);
   const openElements: string[] = [];
   let isEnding = false;
   let text = '';
   const failWithLine = (message: string): never => fail(`line ${parser.line + 1}: ${message}`);
   parser.onerror = (error) => {
     const [text = ''] = error.message.split('\n');
+    // The caller knows which element it misses, or whether it needs any.
+    if (text === 'Empty document') return void parser.resume();
     const message = text.startsWith('Non-whitespace before first tag') ? 'not an XML file' : text;
     failWithLine(
       isEnding ? `the file is truncated inside <${openElements.at(-1) ?? 'nothing'}>` : message,
@@ -82,7 +81,7 @@ export const createXmlReader = (handler: XmlHandler): XmlReader => {
       failWithLine(`<${name}> is nested more than ${DEPTH_MAX} levels deep`);
     openElements.push(name);
     text = '';
-    const entries = Object.entries(attributes as Record<string, string>);
+    const entries = Object.entries(attributes);
     if (entries.length > ATTRIBUTES_MAX) {
       failWithLine(`<${name}> has ${entries.length} attributes, more than ${ATTRIBUTES_MAX}`);
     }
@@ -93,7 +92,7 @@ export const createXmlReader = (handler: XmlHandler): XmlReader => {
         );
       }
     }
-    open(name, attributes as Record<string, string>, failWithLine);
+    open(name, attributes, failWithLine);
   };
   parser.onclosetag = () => {
     const name = openElements.pop();
@@ -118,7 +117,7 @@ export const createXmlReader = (handler: XmlHandler): XmlReader => {
         failWithLine('the file is a Git LFS pointer; download its content with git lfs pull');
       parser.write(text);
       // The parser updates `startTagPosition` at each `<`, but not before the first.
-      if (parser.position - (parser.startTagPosition ?? 0) > GAP_CHARACTERS_MAX) {
+      if (parser.position - parser.startTagPosition > GAP_CHARACTERS_MAX) {
         failWithLine(
           `more than ${GAP_CHARACTERS_MAX} characters follow without a tag; check that this is the right file`,
         );

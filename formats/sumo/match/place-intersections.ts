@@ -1,5 +1,4 @@
 /** Replaces the movements of a district that names streets by the connections of a network. */
-import { groupBy } from '../../../protocol/collections.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { SumoConnection, SumoNetwork } from '../network/sumo-network.ts';
 import type { PlacedIntersection } from '../placed-intersection.ts';
@@ -58,7 +57,7 @@ export const nameLanes = ({ intersection, light, movements }: FittedLight): Map<
         Number(b.direction === 's') - Number(a.direction === 's') || a.fromLane - b.fromLane,
     );
   const names = new Map<string, string>();
-  for (const turn of groupBy(connections, ({ from, to }) => `${from} ${to}`).values()) {
+  for (const turn of Map.groupBy(connections, ({ from, to }) => `${from} ${to}`).values()) {
     const lanes = [...new Set(turn.map(fromLaneOf))];
     const own = turn
       .flatMap(({ link }) => movements.get(link) ?? [])

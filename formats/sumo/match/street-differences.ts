@@ -1,6 +1,5 @@
 /** Finds where a district that names streets differs from the network on which it is to run. */
 import type { Problem } from '../../../protocol/assert.ts';
-import { groupBy } from '../../../protocol/collections.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { streetOf } from '../../../protocol/district/queries.ts';
 import { formatList } from '../../../protocol/list-text.ts';
@@ -86,7 +85,7 @@ const findObstacles = (id: string, own: readonly FittedLight[], roads: SumoNetwo
   const phases = roads.programs.findLast((one) => one.light === light.id)?.phases ?? [];
   // An approach with a stop sign has no signal in the scenario either.
   const isSignalised = (link: number) => phases.some(({ state }) => state[link] !== 'g');
-  const approaches = groupBy(light.signals, (signal) => signal.movements[0]?.from ?? '');
+  const approaches = Map.groupBy(light.signals, (signal) => signal.movements[0]?.from ?? '');
   return [...approaches]
     .filter(([, signals]) => !signals.some(({ link }) => movements.has(link)))
     .filter(([, signals]) => signals.some(({ link }) => isSignalised(link)))
@@ -96,7 +95,7 @@ const findObstacles = (id: string, own: readonly FittedLight[], roads: SumoNetwo
 /** Warns of each approach that has another number of lanes in the district. */
 const compareLanes = (fitted: FittedLight, roads: SumoNetwork): Warning[] => {
   const { id: place, lanes = [] } = fitted.intersection;
-  const approaches = groupBy([...nameLanes(fitted)], ([, name]) => streetOf(name));
+  const approaches = Map.groupBy([...nameLanes(fitted)], ([, name]) => streetOf(name));
   return [...approaches].flatMap(([street, pairs]) => {
     const own = lanes.filter(({ id }) => streetOf(id) === street).length;
     if (own === 0 || own === pairs.length) return [];

@@ -3,7 +3,6 @@
  * An approach follows its street upstream as far as the previous signal, and includes the paths
  * across the junction, where turning vehicles wait. No edge belongs to two approaches.
  */
-import { groupBy } from '../../../protocol/collections.ts';
 import { computeApproach, nameApproaches } from './approach-names.ts';
 import type { SumoConnection, SumoEdge, SumoNetwork } from './sumo-network.ts';
 
@@ -39,8 +38,8 @@ export const findApproachZones = (network: SumoNetwork): ApproachZone[] => {
     return edge?.use === 'normal' && edge.lanes.some(({ kind }) => kind !== 'pedestrian');
   };
   const turns = network.connections.filter(({ from, to }) => isStreet(from) && isStreet(to));
-  const outgoing = groupBy(turns, ({ from }) => from);
-  const incoming = groupBy(turns.filter(isForward), ({ to }) => to);
+  const outgoing = Map.groupBy(turns, ({ from }) => from);
+  const incoming = Map.groupBy(turns.filter(isForward), ({ to }) => to);
   const internalEdgesOf = createInternalEdgeLookup(network);
   const stopLines = [...outgoing].flatMap(([id, connections]) => {
     const light = connections.find(({ signal }) => signal)?.signal?.light;
@@ -88,7 +87,7 @@ export const findApproachZones = (network: SumoNetwork): ApproachZone[] => {
       }),
     );
 
-  return [...groupBy(stopLines, ({ light }) => light)].flatMap(([light, lines]) =>
+  return [...Map.groupBy(stopLines, ({ light }) => light)].flatMap(([light, lines]) =>
     [...nameApproaches(lines.map(({ edge }) => bearingOf(edge)))].map(([edge, name]) => {
       const entries = incoming.get(edge) ?? [];
       const exits = (outgoing.get(edge) ?? []).filter(({ signal }) => signal);

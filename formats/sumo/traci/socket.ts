@@ -23,7 +23,7 @@ export const createSocketPipe =
     let reason = 'SUMO closed the connection';
     let isClosedLocally = false;
     socket
-      .on('data', (bytes) => listener.received(bytes))
+      .on('data', (bytes: Buffer) => listener.received(bytes))
       .on('error', ({ message }) => {
         reason = message;
       })

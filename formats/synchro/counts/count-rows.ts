@@ -73,7 +73,7 @@ export class CountRows {
 
   /** Yields the start of every row, in the order of the file. */
   *starts(): Generator<CountStart> {
-    for (const cursor = { at: 0 }; cursor.at < this.#integers.end; ) {
+    for (const cursor = { at: 0 }; cursor.at < this.#integers.end;) {
       yield this.#readStart(cursor);
       this.#visitCounts(cursor, () => {});
     }

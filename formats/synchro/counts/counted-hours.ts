@@ -3,7 +3,6 @@
  * an hour with a gap does not count for that node.
  */
 import { sumOf } from '../../../protocol/arithmetic.ts';
-import { groupBy } from '../../../protocol/collections.ts';
 import { formatList } from '../../../protocol/list-text.ts';
 import type { Warn } from '../utdf/cells.ts';
 import type { CountDay } from './count-dates.ts';
@@ -40,7 +39,7 @@ export const listCountedHours = (rows: readonly CountInterval[], warn: Warn): Da
   }
   const intervals = new Map<string, { row: CountInterval; total: number }>();
   let example: (CountInterval & { readonly cause: string }) | undefined;
-  for (const [start, same] of groupBy(rows, ({ day, minute }) => `${day.date} ${minute}`)) {
+  for (const [start, same] of Map.groupBy(rows, ({ day, minute }) => `${day.date} ${minute}`)) {
     const merged = mergeRows(same);
     const counts = addCounts(merged ? [merged.counts] : []);
     const missing = [...used].filter((key) => !counts.has(key)).map((key) => key.toUpperCase());
@@ -105,7 +104,7 @@ export const addCounts = (parts: readonly Counts[]): Map<string, number> => {
  * factor is the mean of the days' factors, because their busiest quarters would level each other.
  */
 export const averageDays = (hours: readonly DayHour[]): CountedHour[] =>
-  [...groupBy(hours, ({ node, minute }) => `${node} ${minute}`).values()].flatMap((same) => {
+  [...Map.groupBy(hours, ({ node, minute }) => `${node} ${minute}`).values()].flatMap((same) => {
     const sums = addCounts(same.flatMap(({ parts }) => parts));
     const factors = same.flatMap(({ peakHourFactor }) => peakHourFactor ?? []);
     return same.slice(0, 1).map(({ node, minute }) => ({

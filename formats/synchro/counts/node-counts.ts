@@ -2,7 +2,6 @@
  * Reduces volume files to the hours among which the peak is chosen. Only one node's rows are
  * unpacked at a time, so that a year of counts fits into memory.
  */
-import { groupBy } from '../../../protocol/collections.ts';
 import type { Warn } from '../utdf/cells.ts';
 import type { HourTotal } from './busiest-hour.ts';
 import { type CountDay, type DateReader, namesWeekdays } from './count-dates.ts';
@@ -66,7 +65,7 @@ const packTotals = (node: string, hours: readonly DayHour[]): (() => HourTotal[]
   const dayLists = dictionary.values.map((day) => (day ? [day] : []));
   return () => {
     const totals: HourTotal[] = [];
-    for (const cursor = { at: 0 }; cursor.at < integers.end; ) {
+    for (const cursor = { at: 0 }; cursor.at < integers.end;) {
       const days = dayLists[integers.read(cursor)] ?? [];
       totals.push({ node, days, minute: integers.read(cursor), total: integers.read(cursor) });
     }
@@ -86,7 +85,7 @@ const keepTotals = (listCandidates: () => HourTotal[], selection: Selection): Ca
 
 const findLackingDays = (days: readonly CountDay[], hours: readonly DayHour[]) =>
   new Map(
-    [...groupBy(hours, ({ minute }) => minute)].map(([minute, same]) => {
+    [...Map.groupBy(hours, ({ minute }) => minute)].map(([minute, same]) => {
       const complete = new Set(same.map((hour) => hour.days[0]));
       return [minute, days.filter((day) => !complete.has(day))];
     }),

@@ -35,6 +35,6 @@ export class PackedIntegers {
   }
 
   *[Symbol.iterator](): Generator<number> {
-    for (const cursor = { at: 0 }; cursor.at < this.end; ) yield this.read(cursor);
+    for (const cursor = { at: 0 }; cursor.at < this.end;) yield this.read(cursor);
   }
 }

@@ -1,5 +1,4 @@
 /** Selects the counted hours that describe the traffic of a normal working day today. */
-import { groupBy } from '../../../protocol/collections.ts';
 import { DAY_MS } from './count-dates.ts';
 import type { DayHour } from './counted-hours.ts';
 
@@ -11,7 +10,7 @@ const BESIDE_WEEKEND = ['Monday', 'Friday'];
 type Hours = readonly DayHour[];
 
 const selectByNode = (hours: Hours, select: (own: Hours) => Hours): Hours =>
-  [...groupBy(hours, ({ node }) => node).values()].flatMap(select);
+  [...Map.groupBy(hours, ({ node }) => node).values()].flatMap(select);
 
 /** Omits the hours of these weekdays, except at a node that has no others. */
 const avoidWeekdays = (hours: Hours, weekdays: readonly string[]): Hours =>

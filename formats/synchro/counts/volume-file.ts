@@ -1,5 +1,4 @@
 /** Parses a UTDF volume file: turning movement counts under the header `DATE,TIME,INTID,NBL,…`. */
-import { groupBy } from '../../../protocol/collections.ts';
 import { formatList } from '../../../protocol/list-text.ts';
 import { normaliseName } from '../../csv/column-names.ts';
 import {
@@ -85,7 +84,7 @@ function* readRows(text: string | Iterable<string>) {
     return header;
   };
   for (const batch of readRecords(text, createLineError)) {
-    for (const [own, records] of groupBy(batch, findHeader)) {
+    for (const [own, records] of Map.groupBy(batch, findHeader)) {
       if (!own) continue;
       const rows = splitRecords(records, own.separator);
       for (const [k, { line }] of records.entries())
@@ -187,7 +186,7 @@ export const parseTimeOfDay = (text: string): number | undefined => {
 const findIntervalMinutes = (title: string, rows: CountRows): number => {
   let step = Number.POSITIVE_INFINITY;
   for (const node of rows.nodes) {
-    for (const day of groupBy(rows.listStarts(node), ({ date }) => date).values()) {
+    for (const day of Map.groupBy(rows.listStarts(node), ({ date }) => date).values()) {
       const minutes = [...new Set(day.map(({ minute }) => minute))].sort((a, b) => a - b);
       step = Math.min(step, ...minutes.slice(1).map((minute, k) => minute - (minutes[k] ?? 0)));
     }

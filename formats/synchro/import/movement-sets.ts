@@ -4,7 +4,6 @@
  * movement. So does a permitted left turn that could be caught in a yellow trap, because the rule
  * against traps applies to signal groups.
  */
-import { groupBy } from '../../../protocol/collections.ts';
 import type { Controller } from '../utdf/controller.ts';
 import { findGreenConflicts } from '../utdf/green-conflicts.ts';
 import { isLeftTurn, isOncoming, type Movement } from '../utdf/movements.ts';
@@ -42,7 +41,7 @@ export const groupMovements = (controller: Controller): MovementSet[] => {
     const side = isLeftTurn(movement) ? 'left' : 'right';
     return isLeftTurn(movement) || isOverlapArrow ? `${side} arrow ${own.toSorted()}` : 'circular';
   };
-  const sets = groupBy(
+  const sets = Map.groupBy(
     movements,
     (movement) =>
       `${movement.node} ${movement.heading} ${allPhasesOf(movement)} ${indicationOf(movement)}`,

@@ -18,8 +18,7 @@ import type { GatewayResponses } from '../queries.ts';
 const COMMITTED_MAX = 10_000;
 
 export type CommandReply =
-  | GatewayResponses['order']
-  | { refusal: string; code?: string; isUnknown?: true };
+  GatewayResponses['order'] | { refusal: string; code?: string; isUnknown?: true };
 
 export class CommandExecutor {
   readonly #committed = new Map<string, { index: number; term: number }>();

@@ -82,9 +82,7 @@ interface OperatorServiceOptions {
 }
 
 type Reply =
-  | GatewayResponses[keyof GatewayResponses]
-  | CommandReply
-  | { refusal: string; isBusy?: true };
+  GatewayResponses[keyof GatewayResponses] | CommandReply | { refusal: string; isBusy?: true };
 
 const INVALID_REQUEST: Reply = {
   refusal:

@@ -92,7 +92,7 @@ export const simulateDistrictInCity = async (
     simulation,
     generateSchedule({ seed, nodes: simulation.ids, untilMs: durationMs, level }),
   );
-  for (let nextMs = 0; nextMs < durationMs && simulation.violations.length === 0; ) {
+  for (let nextMs = 0; nextMs < durationMs && simulation.violations.length === 0;) {
     nextMs = Math.min(durationMs, nextMs + PROGRESS_INTERVAL_MS);
     await simulation.run(nextMs);
     progress?.(nextMs, durationMs);

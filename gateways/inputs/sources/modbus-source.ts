@@ -106,13 +106,13 @@ export class ModbusPoller implements Source {
 
   #connect(nowMs: number): Connection {
     const { host, port, unit } = this.#source;
-    const socket = new Socket();
+    const socket = new Socket({ noDelay: true });
     const client = new modbus.client.TCP(socket, unit, RESPONSE_TIMEOUT_MS);
     const blocks = groupIntoBlocks(this.#channels);
     const connection = { socket, blocks, client, openedAtMs: nowMs, bytes: 0, isPolling: false };
     // Wrap the library's listener, to limit its input and to catch what it throws.
     const parsers = socket.listeners('data');
-    socket.removeAllListeners('data').on('data', (bytes: Buffer) => {
+    socket.removeAllListeners('data').on('data', (bytes: Buffer<ArrayBuffer>) => {
       connection.bytes += bytes.length;
       if (connection.bytes > BYTES_PER_REQUEST_MAX) {
         this.#drop(connection, erratic('the module floods the connection'));
@@ -126,7 +126,7 @@ export class ModbusPoller implements Source {
     });
     socket.on('error', (error) => this.#drop(connection, offline(describeNetworkError(error))));
     socket.on('close', () => this.#drop(connection, offline('the module closed the connection')));
-    socket.connect({ host, port, noDelay: true });
+    socket.connect({ host, port });
     return connection;
   }
 

@@ -1,5 +1,5 @@
 /** Serves the status of one controller, and counts of its events, as Prometheus metrics. */
-import { Counter, Gauge, Registry } from 'prom-client';
+import { Counter, Gauge, Registry } from '@prometheus-io/client';
 import * as codes from '../../../formats/event-log/event-codes.ts';
 import type { CabinetEvent } from '../../../formats/event-log/recording/cabinet-event.ts';
 import type { Alarm } from '../../../protocol/alarms.ts';
@@ -119,7 +119,7 @@ const createRegistry = ({ labels, read }: MetricsOptions) => {
     registers: [registry],
   });
   for (const [name, [help, labelNames, listSamples]] of Object.entries(GAUGES)) {
-    const gauge: Gauge = new Gauge({
+    const gauge: Gauge<string> = new Gauge({
       ...describe(name, help, labelNames),
       collect: () => {
         gauge.reset();

@@ -123,7 +123,7 @@ export class StatusEvents {
     );
     // An interval may be too short for a poll to see it, as a red clearance of 0 s is. A green that
     // ends without yellow, as in a fault, logs only its end.
-    for (let k = before.interval; k !== interval; ) {
+    for (let k = before.interval; k !== interval;) {
       k = (k + 1) % INTERVAL_EVENTS.length;
       if (k === YELLOW && interval !== YELLOW) {
         return [

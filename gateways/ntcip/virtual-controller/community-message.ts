@@ -67,7 +67,7 @@ export const encodeCommunityMessage = (message: CommunityMessage): Buffer => {
 /** Throws `RangeError` if an element is truncated. */
 const split = (bytes: Buffer = Buffer.alloc(0)): Element[] => {
   const elements: Element[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const first = bytes.readUInt8(at + 1);
     const lengthBytes = first < 0x80 ? 0 : first - 0x80;
     const start = at + 2 + lengthBytes;

@@ -5,11 +5,7 @@ export type Value = string | readonly Readonly<Record<string, string>>[] | null;
 
 /** A status value before encoding. */
 export type RawValue =
-  | string
-  | number
-  | boolean
-  | readonly Readonly<Record<string, string>>[]
-  | undefined;
+  string | number | boolean | readonly Readonly<Record<string, string>>[] | undefined;
 
 export const encodeValue = (raw: RawValue): Value => {
   if (raw === undefined) return null;

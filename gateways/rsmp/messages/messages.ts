@@ -76,8 +76,7 @@ const envelope = schemaCheck(
 
 /** The result of parsing a message. On failure, `id` is the message id if it could be read. */
 export type ParseResult =
-  | { readonly message: SupervisorMessage }
-  | { readonly problem: string; readonly id?: string };
+  { readonly message: SupervisorMessage } | { readonly problem: string; readonly id?: string };
 
 /** Parses and validates a message from a supervisor. Never throws. */
 export const parseSupervisorMessage = (text: string): ParseResult => {

@@ -208,7 +208,7 @@ export const flush = (replica: Replica): Step => {
   const first = replica.sent + 1;
   const written = writeFrom(replica, first);
   const emits = [...written.emits];
-  for (let index = first; index <= last; ) {
+  for (let index = first; index <= last;) {
     const message = buildAppendMessage(replica, index - 1);
     emits.push({ type: 'wire.send', to: ALL, message });
     index += message.entries.length;

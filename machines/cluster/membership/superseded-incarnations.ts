@@ -18,8 +18,7 @@ import type { Send } from '../../../protocol/cluster/requests.ts';
 import { type Announce, type Context, isOwnDistrict, type Step } from './membership-state.ts';
 
 type IncarnationReport =
-  | InboundMessageOf<'membership.life'>
-  | FactOf<'lamps.outlived' | 'holder.outlived'>;
+  InboundMessageOf<'membership.life'> | FactOf<'lamps.outlived' | 'holder.outlived'>;
 
 /** Tells the sender of an announcement that its incarnation `known` has been seen. */
 export const buildStaleIncarnationMessage = (

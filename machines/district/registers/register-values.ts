@@ -19,7 +19,6 @@ import {
   type RegisterKind,
 } from '../../../protocol/cluster/log-commands.ts';
 import type { Position, Target, Write } from '../../../protocol/cluster/registers.ts';
-import { groupBy } from '../../../protocol/collections.ts';
 
 export interface Value extends Write {
   readonly id: string;
@@ -81,7 +80,7 @@ export const rankValues = (values: readonly Value[]): Value[] => {
 
 /** Returns the values of each register, by {@link registerKeyOf}. */
 export const groupByRegister = (values: readonly Value[]): Map<string, Value[]> =>
-  groupBy(values, registerKeyOf);
+  Map.groupBy(values, registerKeyOf);
 
 /** Combines two copies of one value. Its expiry can only come closer. */
 const joinCopies = (a: Value, b: Value): Value => {

@@ -29,9 +29,7 @@ export interface SignedRecord<T extends KeyRecord = KeyRecord> {
 }
 
 export type UnsignedRecord =
-  | Omit<KeyGrant, 'issuer'>
-  | Omit<KeyRevocation, 'issuer'>
-  | Omit<KeyMigration, 'issuer'>;
+  Omit<KeyGrant, 'issuer'> | Omit<KeyRevocation, 'issuer'> | Omit<KeyMigration, 'issuer'>;
 
 /** Signs a record. Throws an `OperatorError` if other processes would refuse its content. */
 export const signRecord = (unsigned: UnsignedRecord, issuer: KeyPair): string => {

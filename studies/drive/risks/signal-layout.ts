@@ -2,7 +2,6 @@
 import { computeApproach } from '../../../formats/sumo/network/approach-names.ts';
 import { findApproachZones } from '../../../formats/sumo/network/approach-zones.ts';
 import type { SumoConnection, SumoNetwork } from '../../../formats/sumo/network/sumo-network.ts';
-import { groupBy } from '../../../protocol/collections.ts';
 import { DILEMMA_ZONE } from '../../../protocol/district/signal-rules.ts';
 
 /** The smallest angle between two approaches that face each other. */
@@ -47,9 +46,9 @@ interface Movement extends Omit<SumoConnection, 'signal'> {
 
 export const findSignalLayout = (network: SumoNetwork): SignalLayout => {
   const movements = listMovements(network);
-  const lights = groupBy(movements, ({ signal }) => signal.light);
-  const approaches = groupBy(movements, ({ from }) => from);
-  const junctions = groupBy(movements, ({ junction }) => junction);
+  const lights = Map.groupBy(movements, ({ signal }) => signal.light);
+  const approaches = Map.groupBy(movements, ({ from }) => from);
+  const junctions = Map.groupBy(movements, ({ junction }) => junction);
   const farSide = network.isLeftHand ? /r/i : /l/i;
   const secondLanes = new Map<string, string>(
     network.connections.flatMap(({ from, fromLane, via }) =>

@@ -18,7 +18,6 @@ import {
 import { findUndetectedGroups } from '../../../gateways/inputs/wiring/resolve-sensor.ts';
 import type { SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { ChannelEntry } from '../../../protocol/cabinet/wiring-table.ts';
-import { groupBy } from '../../../protocol/collections.ts';
 import type { Sensors } from './sensors.ts';
 
 /** Lanes that have one name in the district are wired in parallel. */
@@ -28,7 +27,7 @@ const wireCabinet = (
   startS: number,
 ) => {
   const lanesOf = (site: LoopSite) => renameLaneList(site.lanes, intersection.laneNames);
-  const inputs = [...groupBy(sites, (site) => `${site.place} ${lanesOf(site)}`).values()];
+  const inputs = [...Map.groupBy(sites, (site) => `${site.place} ${lanesOf(site)}`).values()];
   const loops = inputs.map((wired): ChannelEntry => {
     // The longest zone of an input decides whether a platoon keeps it occupied.
     const lengthM = Math.max(...wired.map(({ statedLengthM = 0 }) => statedLengthM));

@@ -15,7 +15,6 @@ import { findApproachLanes } from '../../../formats/sumo/network/approach.ts';
 import type { PlacedIntersection } from '../../../formats/sumo/placed-intersection.ts';
 import type { SumoScenario } from '../../../formats/sumo/scenario.ts';
 import { farEndOf } from '../../../formats/synchro/utdf/lane-detectors.ts';
-import { groupBy } from '../../../protocol/collections.ts';
 import { formatList } from '../../../protocol/list-text.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import type { DetectionLevel } from './detection-levels.ts';
@@ -34,7 +33,7 @@ const SIGNALS_SHOWN_MAX = 8;
 
 /** Names lanes by their columns and nodes, such as `NBL, SBL at 105; EBT at 109`. */
 export const formatLanes = (lanes: readonly RecordedLane[]): string => {
-  const places = [...groupBy(lanes, ({ node }) => node)].map(
+  const places = [...Map.groupBy(lanes, ({ node }) => node)].map(
     ([node, own]) => `${[...new Set(own.map(({ column }) => column))].join(', ')} at ${node}`,
   );
   const more = places.length - SIGNALS_SHOWN_MAX;
@@ -104,8 +103,8 @@ const describeChanges = (
     const change = `detectors from ${formatLayout(detectors, unit)}, but a cabinet takes one zone from the stop line and one advance loop within the lane${range}; ${describeOutcome(lane, unit)}`;
     return { ...recorded, change };
   });
-  return [...groupBy(changes, ({ node }) => node)].flatMap(([place, own]) =>
-    [...groupBy(own, ({ change }) => change)].map(([change, same]) => {
+  return [...Map.groupBy(changes, ({ node }) => node)].flatMap(([place, own]) =>
+    [...Map.groupBy(own, ({ change }) => change)].map(([change, same]) => {
       const columns = [...new Set(same.map(({ column }) => column))];
       return {
         place,

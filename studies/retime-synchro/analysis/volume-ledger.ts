@@ -15,12 +15,7 @@ import { type LaneGroup, sumVolumes, wholeVolumeOf } from './lane-groups.ts';
 import { groupsOf, type Signal } from './network.ts';
 
 export type LeftOutReason =
-  | 'free'
-  | 'no-phase'
-  | 'no-lane'
-  | 'no-movement'
-  | 'no-counts'
-  | 'skipped';
+  'free' | 'no-phase' | 'no-lane' | 'no-movement' | 'no-counts' | 'skipped';
 
 export interface LeftOutVolume {
   readonly signal: string;

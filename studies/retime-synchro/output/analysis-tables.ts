@@ -1,6 +1,5 @@
 /** Renders the capacity analysis of one signal, with what a reviewer needs to check it. */
 import { TURNS } from '../../../formats/synchro/utdf/movements.ts';
-import { groupBy } from '../../../protocol/collections.ts';
 import { type Content, html, type Markup, row, table } from '../../report/html.ts';
 import { sumFlows, sumVolumes } from '../analysis/lane-groups.ts';
 import type { BeforeAndAfter } from '../retime-utdf.ts';
@@ -65,7 +64,7 @@ ${overflows && html`<p class="note"># The queue is longer than the bay, or reach
 const renderVolumes = ({ movements }: SignalSummary): Markup => {
   const turnOf = ({ movement }: { movement: string }) => movement.slice(2).toLowerCase();
   const turns = Object.keys(TURNS).filter((turn) => movements.some((one) => turnOf(one) === turn));
-  const rows = [...groupBy(movements, ({ approach }) => approach)].map(([approach, own]) => {
+  const rows = [...Map.groupBy(movements, ({ approach }) => approach)].map(([approach, own]) => {
     const cells = turns.map((turn) => {
       const one = own.find((movement) => turnOf(movement) === turn);
       return one

@@ -5,7 +5,6 @@
 import { OTHER_SIGNALS } from '../../../formats/synchro/utdf/defects.ts';
 import { TURN_ON_RED_REMARK } from '../../../formats/synchro/utdf/turns-on-red.ts';
 import { UNREAD_COLUMNS } from '../../../formats/synchro/utdf/unread-columns.ts';
-import { groupBy } from '../../../protocol/collections.ts';
 import { IMPLAUSIBLE_VOLUME, NO_VOLUME } from '../analysis/volume-checks.ts';
 import type { LeftOutReason } from '../analysis/volume-ledger.ts';
 import { listOverallLosses } from './losses.ts';
@@ -148,7 +147,7 @@ const listTrafficKinds = (summary: UtdfSummary): Kind[] => {
       topic: 'Neighbours that lose coordination',
       list: ({ id }) =>
         [
-          ...groupBy(
+          ...Map.groupBy(
             summary.lostCoordination.filter((one) => one.with === id),
             ({ cause }) => cause,
           ),
@@ -204,7 +203,7 @@ const LEFT_OUT_REASONS: Readonly<Record<LeftOutReason, string>> = {
 /** Names the movements of a signal that are in no lane group, with their volumes. */
 const listLeftOut = ({ volumes }: UtdfSummary, id: string): string[] => {
   const own = volumes.leftOut.filter(({ signal }) => signal === id);
-  return [...groupBy(own, ({ reason }) => LEFT_OUT_REASONS[reason])].map(([reason, some]) => {
+  return [...Map.groupBy(own, ({ reason }) => LEFT_OUT_REASONS[reason])].map(([reason, some]) => {
     const names = some.map(
       ({ node, movement, volumeVph }) =>
         `${movement}${node === id ? '' : ` of node ${node}`} ${volumeVph}`,

@@ -40,7 +40,7 @@ export class Receiver {
     from = 0,
   ): Promise<ReceivedMessageOf<K>> {
     const deadline = AbortSignal.timeout(WAIT_MS);
-    for (let next = from; ; ) {
+    for (let next = from; ;) {
       for (; next < this.messages.length; next += 1) {
         const message = this.messages[next] as ReceivedMessageOf<K>;
         if (message.type === type && predicate(message)) return message;

@@ -24,7 +24,7 @@ const GROWTH_MB_MAX = { n1: 3, n2: 3, x1: 0.5, x2: 0.5, watch: 6 };
 let serial = 0;
 
 const giveCommands = async (observer: Observer, total: number): Promise<void> => {
-  for (let count = 0; count < total; ) {
+  for (let count = 0; count < total;) {
     const commands = listCommands(serial++);
     const results = await Promise.allSettled(commands.map((one) => observer.commit(one)));
     count += results.filter(({ status }) => status === 'fulfilled').length;

@@ -156,12 +156,12 @@ test('slow, suspended or killed readers do not affect the lamps', async () => {
   ).toBe(1);
 });
 
-test('prom-client is imported lazily on request, so nodes never load it', () => {
+test('the Prometheus client is imported lazily on request, so nodes never load it', () => {
   const built = fileURLToPath(new URL('../../../dist/bin', import.meta.url));
   const files = readdirSync(built)
     .filter((name) => name.endsWith('.cjs'))
     .map((name) => ({ name, text: readFileSync(join(built, name), 'utf8') }));
-  const users = files.filter(({ text }) => text.includes('"./prom-client.cjs"'));
+  const users = files.filter(({ text }) => text.includes('"./client.cjs"'));
   expect(users.map(({ name }) => name)).toEqual(['controller-metrics.cjs', 'exposition.cjs']);
   for (const user of users) {
     const loaders = files.filter(({ text }) => text.includes(`/${user.name}"`));

@@ -2,7 +2,7 @@
  * Fuzzes the event log readers: any input is either parsed or rejected with a `LogError`, and never
  * crashes the process.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { LogEvent } from '../../../formats/event-log/log-event.ts';
 import { createRandom, mutateInput } from '../../../tools/fuzz/byte-mutator.ts';

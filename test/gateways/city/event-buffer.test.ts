@@ -57,7 +57,7 @@ test('a large backlog is returned in pages, and an out-of-range cursor is report
   expect(feed.after(0, 0)).toBeUndefined();
   expect(feed.after(30_001, 0)).toBeUndefined();
   const seen: unknown[] = [];
-  for (let last = 25_000; last < feed.last; ) {
+  for (let last = 25_000; last < feed.last;) {
     const part = feed.after(last, 0);
     seen.push(...(part?.events ?? []));
     last = part?.last ?? feed.last;

@@ -50,7 +50,7 @@ test.each([
 const pollModule = async (table: string, pdu: number[]) => {
   const server = createServer((socket) => {
     socket.on('error', () => {});
-    socket.on('data', (request) =>
+    socket.on('data', (request: Buffer) =>
       socket.write(Buffer.from([...request.subarray(0, 5), pdu.length + 1, 1, ...pdu])),
     );
   });
@@ -85,7 +85,7 @@ test('only wired Modbus addresses need to exist, and a wrong one fails alone', a
   const existing = [0, 1, 8];
   const server = createServer((socket) => {
     socket.on('error', () => {});
-    socket.on('data', (request) => {
+    socket.on('data', (request: Buffer) => {
       const asked = Array.from(
         { length: request.readUInt16BE(10) },
         (_, k) => request.readUInt16BE(8) + k,

@@ -1,6 +1,6 @@
 /** Feeds the write gate random statuses and requests, and checks every write that it makes. */
 import { setImmediate as yieldToPromises } from 'node:timers/promises';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { createPhaseMap } from '../../../gateways/ntcip/controller/phase-map.ts';
 import type { Assignment } from '../../../gateways/ntcip/controller/session.ts';

@@ -3,7 +3,7 @@
 import { mkdtempSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type ParseError, parse } from 'jsonc-parser';
 import { afterAll, expect, test } from 'vitest';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';

@@ -16,7 +16,7 @@ const votersAt = (city: Simulation, id: string) =>
 
 /** Advances virtual time until the condition holds. */
 const until = async (city: Simulation, is: () => boolean) => {
-  for (const endMs = city.now() + 30_000; !is() && city.now() < endMs; ) {
+  for (const endMs = city.now() + 30_000; !is() && city.now() < endMs;) {
     await city.run(city.now() + 10);
   }
   expect(is()).toBe(true);

@@ -2,7 +2,7 @@
  * Tests that the queue model loses no vehicles, that no vehicle runs a red light, and that queues
  * have the correct length.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';

@@ -1,5 +1,5 @@
 /** A retiming changes only greens, and never below what the existing program's rules allow. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { readSumoNetwork } from '../../../formats/sumo/network/sumo-network.ts';
 import {

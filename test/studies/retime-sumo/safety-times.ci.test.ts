@@ -1,6 +1,6 @@
 /** Safety times survive export and retiming, and the timing sheet states them. */
 import { readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { validateImport } from '../../../formats/import/import-result.ts';
 import { exportPrograms } from '../../../formats/sumo/export/export-programs.ts';
@@ -117,27 +117,32 @@ describe('an exported Synchro controller', () => {
     const { light, sheet } = await exportAs('NEMA');
     expect(sheet).toMatch(/^1,phase 2,split,.*ring 1/m);
     expect(light.toSumo({ ...light.existing })).toEqual(light.rings?.program);
-    const property = fc.property(fc.infiniteStream(fc.nat(15)), (extraS) => {
-      const durationsS = light.minimumsS.map((s, k) =>
-        light.adjustable.includes(k) ? s + extraS.next().value : s,
-      );
-      const program = light.toSumo({ durationsS, offsetS: 0 });
-      const splitsS = program.phases.map(splitOf);
-      for (const [k, phase] of phases.entries()) {
-        const neededS =
-          Math.max(phase.minGreenS, phase.walkS + phase.flashingDontWalkS) +
-          phase.amberS +
-          phase.redClearanceS;
-        expect(splitsS[k]).toBeGreaterThanOrEqual(Math.min(phase.splitS, neededS));
-      }
-      const sumS = (ring: number, barrier: number) =>
-        sumOf(splitsS.filter((_, k) => phases[k]?.ring === ring && phases[k].barrier === barrier));
-      for (const barrier of [1, 2]) expect(sumS(1, barrier)).toBeCloseTo(sumS(2, barrier));
-      expect(sumS(1, 1) + sumS(1, 2)).toBeCloseTo(
-        Number(program.params?.get('total-cycle-length')),
-      );
-      expect(light.convert({ durationsS, offsetS: 0 })).toHaveProperty('program');
-    });
+    const property = fc.property(
+      fc.array(fc.nat(15), { minLength: light.minimumsS.length }),
+      (extraS) => {
+        const durationsS = light.minimumsS.map((s, k) =>
+          light.adjustable.includes(k) ? s + (extraS[k] ?? 0) : s,
+        );
+        const program = light.toSumo({ durationsS, offsetS: 0 });
+        const splitsS = program.phases.map(splitOf);
+        for (const [k, phase] of phases.entries()) {
+          const neededS =
+            Math.max(phase.minGreenS, phase.walkS + phase.flashingDontWalkS) +
+            phase.amberS +
+            phase.redClearanceS;
+          expect(splitsS[k]).toBeGreaterThanOrEqual(Math.min(phase.splitS, neededS));
+        }
+        const sumS = (ring: number, barrier: number) =>
+          sumOf(
+            splitsS.filter((_, k) => phases[k]?.ring === ring && phases[k].barrier === barrier),
+          );
+        for (const barrier of [1, 2]) expect(sumS(1, barrier)).toBeCloseTo(sumS(2, barrier));
+        expect(sumS(1, 1) + sumS(1, 2)).toBeCloseTo(
+          Number(program.params?.get('total-cycle-length')),
+        );
+        expect(light.convert({ durationsS, offsetS: 0 })).toHaveProperty('program');
+      },
+    );
     fc.assert(property, { seed: 1, numRuns: 10 });
   });
 });

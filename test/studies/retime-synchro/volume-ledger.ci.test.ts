@@ -1,5 +1,5 @@
 /** Every vehicle that was read is in a lane group, or is named as left out. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { sumOf } from '../../../protocol/arithmetic.ts';
 import { balanceVolumes } from '../../../studies/retime-synchro/analysis/volume-ledger.ts';

@@ -7,7 +7,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { createRandom, mutateInput } from '../../../tools/fuzz/byte-mutator.ts';
 import { fuzzTargets } from '../../../tools/fuzz/fuzz-targets.ts';

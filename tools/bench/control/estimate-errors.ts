@@ -7,7 +7,6 @@ import type { TrafficEstimate } from '../../../machines/signals/vehicle-detectio
 import { sumOf } from '../../../protocol/arithmetic.ts';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
-import { groupBy } from '../../../protocol/collections.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { streetOf } from '../../../protocol/district/queries.ts';
 import type { VehicleObservation } from '../../../simulation/traffic/vehicle-observation.ts';
@@ -120,7 +119,7 @@ export const addEstimateErrors = (
   const advanceLoops = frame.readings.flatMap((one) =>
     one.kind === 'loop' && one.place === 'advance' ? one : [],
   );
-  for (const approach of groupBy(lanes, ({ lane }) => streetOf(lane)).values()) {
+  for (const approach of Map.groupBy(lanes, ({ lane }) => streetOf(lane)).values()) {
     const passesLoop = approach.some(({ lane, actual }) =>
       advanceLoops.some((loop) => loop.lanes.includes(lane) && actual.reachM > loop.distanceM),
     );

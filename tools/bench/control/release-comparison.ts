@@ -1,7 +1,6 @@
 /** Pairs Greenwave's new runs with those that the previous release published, seed by seed. */
 import { spawnSync } from 'node:child_process';
 import { basename, dirname } from 'node:path';
-import { groupBy } from '../../../protocol/collections.ts';
 import { pluralise } from '../../../runtime/pluralise.ts';
 import { computeMean, estimateChangePercent } from '../../../studies/comparison/statistics.ts';
 import { PREVIOUS_RELEASE } from '../../releases/previous-release.ts';
@@ -36,7 +35,7 @@ export const compareWithRelease = (released: readonly Row[], rows: readonly Row[
         : [];
     });
   });
-  return [...groupBy(pairs, ({ network }) => network.kind)].map(
+  return [...Map.groupBy(pairs, ({ network }) => network.kind)].map(
     ([kind, own]) =>
       `${pluralise(own.length, kind)} against ${PREVIOUS_RELEASE.version}: ${summarise(own)}`,
   );

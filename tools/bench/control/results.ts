@@ -2,7 +2,6 @@
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
-import { groupBy } from '../../../protocol/collections.ts';
 import { resolvePackagePath } from '../../../runtime/files/installation.ts';
 import type { RiskChanges } from '../../../studies/comparison/risk-changes.ts';
 import type { UnservedCount } from '../../../studies/comparison/unserved-counts.ts';
@@ -14,9 +13,7 @@ import type { TableName } from './table-list.ts';
  * seed, and have one value.
  */
 export type RetimingFigure =
-  | `${'forward' | 'backward'}${'Stops' | 'TripS'}`
-  | 'predictedChangePercent'
-  | 'fixedTimeSignals';
+  `${'forward' | 'backward'}${'Stops' | 'TripS'}` | 'predictedChangePercent' | 'fixedTimeSignals';
 
 export type Figure = RunFigure | RetimingFigure;
 
@@ -58,7 +55,7 @@ export const conditionsOf = ({ conditions, earlier }: Results, table: TableName)
 /** Replaces the tables that `measured` has. The others keep their rows, order and conditions. */
 export const replaceTables = (stored: Results, measured: Results): Results => {
   const { conditions } = measured;
-  const byTable = ({ rows }: Results) => groupBy(rows, ({ table }) => table);
+  const byTable = ({ rows }: Results) => Map.groupBy(rows, ({ table }) => table);
   const [old, fresh] = [byTable(stored), byTable(measured)];
   const earlier = [...old.keys()]
     .map((table) => [table, conditionsOf(stored, table)] as const)

@@ -9,7 +9,6 @@
  */
 import { timingTableOf } from '../../../machines/signals/intersection-model/timing-table.ts';
 import { isGreen, type Lamps } from '../../../protocol/cabinet/lamp.ts';
-import { groupBy } from '../../../protocol/collections.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { VehicleObservation } from '../../../simulation/traffic/vehicle-observation.ts';
 
@@ -114,7 +113,10 @@ export class EmptyGreenOracle {
     const stopped = vehicles
       .filter(({ speedMps }) => speedMps < STOPPED_MPS)
       .sort((a, b) => a.distanceM - b.distanceM);
-    for (const queue of groupBy(stopped, ({ link }) => this.#movements.get(link)?.from).values()) {
+    for (const queue of Map.groupBy(
+      stopped,
+      ({ link }) => this.#movements.get(link)?.from,
+    ).values()) {
       const [first] = queue;
       if (first?.group !== group || first.distanceM > STOP_LINE_M) continue;
       const exit = this.#movements.get(first.link)?.to;

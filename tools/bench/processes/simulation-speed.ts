@@ -77,5 +77,5 @@ const [, , library, kind] = process.argv;
 if (process.send && library !== undefined && (kind === 'rest' || kind === 'faults')) {
   const loaded = (await import(pathToFileURL(library).href)) as Library;
   process.send(await (kind === 'rest' ? measureIdle(loaded) : measureWithFaults(loaded)));
-  process.disconnect();
+  process.disconnect?.();
 }

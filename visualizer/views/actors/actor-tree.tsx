@@ -1,6 +1,5 @@
 /** The tree of the invoked and spawned actors of each program, with their states. */
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { groupBy } from '../../../protocol/collections.ts';
 import { type Actor, statusOf } from '../../model/actor-log.ts';
 import { formatStateValue } from '../statecharts/implementation-names.ts';
 import { nameActor } from './actor-chart.ts';
@@ -13,7 +12,7 @@ const STATE_CHARS_MAX = 80;
 
 export const ActorTree = ({ model }: { model: ActorsModel }) => {
   const actors = model.actors.value;
-  const childrenById = groupBy([...actors.values()], ({ parentId = '' }) =>
+  const childrenById = Map.groupBy([...actors.values()], ({ parentId = '' }) =>
     actors.has(parentId) ? parentId : '',
   );
   const tree = useRef<HTMLElement>(null);

@@ -3,7 +3,7 @@
  * `@statelyai/inspect` sends only the event and the new state, so every route that fits is returned.
  */
 
-import { appendTo, groupBy } from '../../../protocol/collections.ts';
+import { appendTo } from '../../../protocol/collections.ts';
 import type { TransitionAddress } from '../../../xstate-tools/inspector-client/microstep.ts';
 import type { ActorState } from '../../model/actor-log.ts';
 import { listActiveStates, listEnteredStates } from '../statecharts/activity.ts';
@@ -75,7 +75,7 @@ const parentOf = (path: string): string => path.replace(/\.?[^.]*$/, '');
 export const findFittingTransitions = (chart: Chart, change: Change): ChartTransition[] => {
   const [before, after] = [listActiveStates(change.from), listActiveStates(change.to)];
   const states = new Map(flattenStates(chart.root).map((state) => [state.path, state]));
-  const bySource = groupBy(chart.transitions, ({ from }) => from);
+  const bySource = Map.groupBy(chart.transitions, ({ from }) => from);
   const isHistory = (path: string) => states.get(path)?.kind === 'history';
   const isInOtherRegion = (path: string, other: string): boolean =>
     !isWithin(other, path) &&

@@ -1,5 +1,4 @@
 /** Lists transitions as text: those of the last event, and those of the active states. */
-import { groupBy } from '../../../protocol/collections.ts';
 import type { ActorState } from '../../model/actor-log.ts';
 import { listActiveStates } from '../statecharts/activity.ts';
 import {
@@ -87,7 +86,7 @@ const listInnermostFirst = (state: ChartState, active: ReadonlySet<string>): str
 ];
 
 export const ActiveTransitions = ({ chart, value }: { chart: Chart; value: unknown }) => {
-  const bySource = groupBy(chart.transitions, ({ from }) => from);
+  const bySource = Map.groupBy(chart.transitions, ({ from }) => from);
   const paths = listInnermostFirst(chart.root, listActiveStates(value)).filter((path) =>
     bySource.has(path),
   );
@@ -99,7 +98,7 @@ export const ActiveTransitions = ({ chart, value }: { chart: Chart; value: unkno
         <div key={path}>
           <h3>{nameState(path)}</h3>
           <ul>
-            {[...groupBy(bySource.get(path) ?? [], descriptorOf)].map(
+            {[...Map.groupBy(bySource.get(path) ?? [], descriptorOf)].map(
               ([descriptor, transitions]) => (
                 <Alternatives key={descriptor} transitions={transitions} />
               ),
@@ -112,7 +111,7 @@ export const ActiveTransitions = ({ chart, value }: { chart: Chart; value: unkno
 };
 
 const Alternatives = ({ transitions }: { transitions: readonly ChartTransition[] }) => {
-  const alternatives = [...groupBy(transitions, ({ alternative }) => alternative).values()];
+  const alternatives = [...Map.groupBy(transitions, ({ alternative }) => alternative).values()];
   return (
     <li>
       <strong>{transitions[0] && formatTrigger(transitions[0])}</strong>{' '}

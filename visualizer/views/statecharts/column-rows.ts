@@ -1,6 +1,5 @@
 /** Puts the states of a graph in the order in which a column shows them, from top to bottom. */
 import type { ElkExtendedEdge, ElkNode } from 'elkjs/lib/elk-api.js';
-import { groupBy } from '../../../protocol/collections.ts';
 
 /** A state without visible children, or the header of one that has them. */
 export interface Row {
@@ -29,7 +28,7 @@ export const rankInitialFirst = (edges: readonly ElkExtendedEdge[]): Ranking =>
  * a received definition does not help, because `@statelyai/inspect` sorts its keys.
  */
 export const rankByTransitions = (edges: readonly ElkExtendedEdge[]): Ranking => {
-  const edgesBySource = groupBy(edges, ({ sources }) => findOwner(sources[0]));
+  const edgesBySource = Map.groupBy(edges, ({ sources }) => findOwner(sources[0]));
   const ranks = new Map<string, number>();
   const visit = (id: string): void => {
     if (ranks.has(id)) return;

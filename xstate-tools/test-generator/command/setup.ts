@@ -47,7 +47,7 @@ const redirect = (name: keyof typeof nodeCrypto, fake: (result: unknown) => unkn
   });
 };
 const refill = (bytes: unknown) =>
-  bytes instanceof Uint8Array ? crypto.getRandomValues(bytes) : bytes;
+  bytes instanceof Uint8Array ? crypto.getRandomValues(bytes as Uint8Array<ArrayBuffer>) : bytes;
 
 redirect('randomUUID', () => crypto.randomUUID());
 redirect('randomBytes', refill);

@@ -14,7 +14,6 @@ import {
 } from '../../../../formats/sumo/traci/observations.ts';
 import { edge, person } from '../../../../formats/sumo/traci/variables.ts';
 import type { PedestrianReading } from '../../../../protocol/cabinet/sensor-readings.ts';
-import { groupBy } from '../../../../protocol/collections.ts';
 import type { Intersection } from '../../../../protocol/district/district.ts';
 import type { WaitingPedestrian } from '../../../../simulation/traffic/pedestrian-waits.ts';
 
@@ -75,7 +74,7 @@ export const createPedestrianSensor = (
     },
     readingsOf: (waiting, buttons = []) =>
       new Map(
-        [...groupBy([...signals, ...buttons], ({ intersection }) => intersection)].map(
+        [...Map.groupBy([...signals, ...buttons], ({ intersection }) => intersection)].map(
           ([id, own]) => [
             id,
             own.map(({ group }) => ({

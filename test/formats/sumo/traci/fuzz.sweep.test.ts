@@ -1,7 +1,7 @@
 /**
  * Fuzzes the TraCI parser: any input either yields values or raises a `TraciError`.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { parseResponses } from '../../../../formats/sumo/traci/commands.ts';
 import { TraciError } from '../../../../formats/sumo/traci/error.ts';

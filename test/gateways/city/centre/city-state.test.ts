@@ -2,7 +2,7 @@
  * Tests the state that the control centre builds from district messages, including reordered and
  * duplicated messages.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { CityState, DISTRICTS_MAX } from '../../../../gateways/city/centre/city-state.ts';
 import { TIMELINE_EVENTS_MAX } from '../../../../gateways/city/centre/timeline.ts';

@@ -1,5 +1,5 @@
 /** Tests the placement of districts on the city map. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { computeFrame, layOutDistricts } from '../../../../gateways/city/centre/layout.ts';
 import type { DistrictMap } from '../../../../gateways/city/messages.ts';

@@ -1,5 +1,5 @@
 /** Tests that the merge is commutative, associative and idempotent, on states that histories reach. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { listFileValues } from '../../../../machines/district/commands/file-values.ts';
 import { isUndecided, mergesOf } from '../../../../machines/district/commands/merge-records.ts';

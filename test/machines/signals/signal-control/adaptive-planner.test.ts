@@ -2,7 +2,7 @@
  * Table and property tests of the adaptive planner: its decisions in typical situations, and that
  * its output is valid and deterministic.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { chooseActuatedStage } from '../../../../machines/signals/signal-control/actuated/actuation.ts';
 import { planNextStage } from '../../../../machines/signals/signal-control/planner/adaptive-planner.ts';

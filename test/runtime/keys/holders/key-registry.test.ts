@@ -1,6 +1,6 @@
 /** Tests which records a registry accepts, and that trust is a function of their set. */
 import { createPublicKey, verify } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { KeyRegistry } from '../../../../runtime/keys/holders/key-registry.ts';
 import { readRecord, signRecord } from '../../../../runtime/keys/holders/signed-record.ts';
