@@ -43,7 +43,8 @@ export const EXIT_CODE_DESCRIPTIONS: Readonly<Record<number, string>> = {
   5: 'the outcome of a command is unknown, and it may still take effect',
 };
 
-const USAGE_ERROR = 'invalid arguments or input file; nothing was changed';
+/** Description of exit code 2, unless a command has its own. */
+export const USAGE_ERROR = 'invalid arguments or input file; nothing was changed';
 /** Description of exit code 2 for commands that require a running district. */
 export const USAGE_OR_DISTRICT_ERROR =
   'invalid arguments or input file, the district rejected the request, or no district was found';

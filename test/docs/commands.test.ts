@@ -53,11 +53,14 @@ test('every command is listed in docs/reference/commands.md', () => {
 test('the reference names every option under its command, and describes common ones once', () => {
   const reference = commandReference();
   const [common = '', ...sections] = reference.split('\n### greenwave ');
+  const sectionOf = (name: string) => sections.find((text) => text.startsWith(`${name}\n`)) ?? '';
   for (const command of commands) {
-    const section = sections.find((text) => text.startsWith(`${command.name()}\n`)) ?? '';
+    const section = sectionOf(command.name());
     const named = /^\[Common options\].*/m.exec(section)?.[0] ?? '';
+    const [shared = '', source = ''] = /^Options as for \[([\w-]+)\].*/m.exec(section) ?? [];
     for (const { flags, long } of command.options) {
-      expect(named.includes(`\`${long}\``) ? common : section).toContain(`| \`${flags}\` |`);
+      const own = shared.includes(`\`${long}\``) ? sectionOf(source) : section;
+      expect(named.includes(`\`${long}\``) ? common : own).toContain(`| \`${flags}\` |`);
     }
   }
   expect(reference.match(/^\| `--nats-ca /gm)).toHaveLength(1);

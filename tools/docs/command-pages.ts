@@ -1,9 +1,16 @@
 /** Generates docs/reference/commands.md from the CLI's command definitions. */
 import type { Command } from 'commander';
 import { loadCommands } from '../../cli/commands.ts';
-import { DocumentedCommand, EXIT_CODE_DESCRIPTIONS } from '../../cli/options/documented-command.ts';
+import {
+  DocumentedCommand,
+  EXIT_CODE_DESCRIPTIONS,
+  USAGE_ERROR,
+  USAGE_OR_DISTRICT_ERROR,
+} from '../../cli/options/documented-command.ts';
 
 const commandGroups = await loadCommands();
+
+const isDocumented = (command: Command) => command instanceof DocumentedCommand;
 
 /**
  * Escapes text for a Markdown table: `|` would end the cell, and `<` outside a code span would
@@ -38,6 +45,7 @@ export const commandList = (): string => {
   return [
     formatTable(['Category', 'Command', 'Description'], rows),
     formatTable(['Exit code', 'Meaning'], codes),
+    'Code 2 also means that the district rejected the request, or that no district was found. The section of a command lists that code only if it has a further meaning there.',
   ].join('\n\n');
 };
 
@@ -46,21 +54,35 @@ const formatDescription = (command: Command): string => escapeCell(command.descr
 /** An option is common if this many commands have it with the same description and default. */
 const COMMON_USES_MIN = 3;
 
-/** Returns the table rows of a command's options, with the same text as `--help`. */
+/** Returns the table rows of a command's arguments and options, with the same text as `--help`. */
 const listOptions = (command: Command) => {
   const help = command.createHelp();
-  return help
-    .visibleOptions(command)
-    .filter(({ long }) => long !== '--help')
-    .map((option) => ({
+  const entries = [
+    ...help.visibleArguments(command).map((one) => ({
+      flag: one.name(),
+      term: help.argumentTerm(one),
+      text: help.argumentDescription(one),
+    })),
+    ...help.visibleOptions(command).map((option) => ({
       flag: option.long ?? option.flags,
-      row: [`\`${help.optionTerm(option)}\``, escapeCell(help.optionDescription(option))],
-    }));
+      term: help.optionTerm(option),
+      text: help.optionDescription(option),
+    })),
+  ];
+  return entries
+    .filter(({ flag }) => flag !== '--help')
+    .map(({ flag, term, text }) => ({ flag, row: [`\`${term}\``, escapeCell(text)] }));
 };
+
+const allCommands: readonly Command[] = Object.values(commandGroups)
+  .flat()
+  .flatMap((command) => [command, ...command.commands.filter(isDocumented)]);
 
 /** Returns the rows of the common options by flag. Of a flag's meanings, the most used one counts. */
 const findCommonOptions = (): ReadonlyMap<string, readonly string[]> => {
-  const options = Object.values(commandGroups).flat().flatMap(listOptions);
+  const options = allCommands
+    .flatMap(listOptions)
+    .filter(({ flag }) => flag.startsWith('--') || flag === 'district');
   const keys = options.map(({ row }) => row.join());
   return new Map(
     options
@@ -103,14 +125,18 @@ const formatSection = (command: DocumentedCommand, parent?: Command): string => 
     ...notes.map(escapeCell),
     ...exampleBlocks,
     ...formatOptions(command),
-    formatTable(
-      ['Exit code', 'Meaning'],
-      command.exits().map(([code, meaning]) => [code, escapeCell(meaning)]),
-    ),
-    ...command.commands
-      .filter((one) => one instanceof DocumentedCommand)
-      .map((one) => formatSection(one, command)),
+    formatExits(command),
+    ...command.commands.filter(isDocumented).map((one) => formatSection(one, command)),
   ].join('\n\n');
+};
+
+/** Lists the exit codes of a command, except the usual meanings of code 2. */
+const formatExits = (command: DocumentedCommand): string => {
+  const lines = command
+    .exits()
+    .filter(([, meaning]) => meaning !== USAGE_ERROR && meaning !== USAGE_OR_DISTRICT_ERROR)
+    .map(([code, meaning]) => `- ${code}: ${escapeCell(meaning)}`);
+  return `Exit codes:\n\n${lines.join('\n')}`;
 };
 
 const formatUsage = (command: Command): string =>
@@ -121,21 +147,40 @@ const formatUsage = (command: Command): string =>
     })
     .join('\n');
 
-/** Generates the table of a command's arguments and own options, and names its common options. */
+/** An earlier command is referred to if it describes this many options in the same words. */
+const SHARED_OPTIONS_MIN = 3;
+
+const isCommon = ({ flag, row }: ReturnType<typeof listOptions>[number]): boolean =>
+  commonOptions.get(flag)?.join() === row.join();
+
+/** Returns the first earlier command that has several of this one's options, and those options. */
+const findSharedOptions = (command: Command) => {
+  const own = listOptions(command).filter((option) => !isCommon(option));
+  return allCommands
+    .slice(0, allCommands.indexOf(command))
+    .filter(({ parent }) => !allCommands.some((one) => one === parent))
+    .map((earlier) => {
+      const rows = new Set(listOptions(earlier).map(({ row }) => row.join()));
+      return { name: earlier.name(), options: own.filter(({ row }) => rows.has(row.join())) };
+    })
+    .find(({ options }) => options.length >= SHARED_OPTIONS_MIN);
+};
+
+/** Generates the table of a command's own arguments and options, and names those described elsewhere. */
 const formatOptions = (command: Command): string[] => {
-  const help = command.createHelp();
-  const rows = help
-    .visibleArguments(command)
-    .map((one) => [`\`${help.argumentTerm(one)}\``, escapeCell(help.argumentDescription(one))]);
-  const commonFlags: string[] = [];
-  for (const { flag, row } of listOptions(command)) {
-    if (commonOptions.get(flag)?.join() === row.join()) commonFlags.push(`\`${flag}\``);
-    else rows.push(row);
-  }
+  const options = listOptions(command);
+  const common = options.filter(isCommon);
+  const shared = findSharedOptions(command);
+  const described = new Set([...common, ...(shared?.options ?? [])].map(({ flag }) => flag));
+  const rows = options.filter(({ flag }) => !described.has(flag)).map(({ row }) => row);
+  const formatFlags = (list: typeof options) => list.map(({ flag }) => `\`${flag}\``).join(', ');
   return [
     ...(rows.length > 0 ? [formatTable(['Argument or option', 'Description'], rows)] : []),
-    ...(commonFlags.length > 0
-      ? [`[Common options](#common-options): ${commonFlags.join(', ')}.`]
+    ...(shared
+      ? [
+          `Options as for [${shared.name}](#greenwave-${shared.name}): ${formatFlags(shared.options)}.`,
+        ]
       : []),
+    ...(common.length > 0 ? [`[Common options](#common-options): ${formatFlags(common)}.`] : []),
   ];
 };

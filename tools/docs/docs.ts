@@ -10,8 +10,6 @@ import { outboxMachine } from '../../gateways/city/outbox.ts';
 import { peerMachine } from '../../machines/cluster/membership/peer.ts';
 import { nodeMachines } from '../../machines/node.ts';
 import { GREEN_RULES } from '../../machines/signals/signal-control/adaptive/green-rules.ts';
-import type { MessageDefinition } from '../../protocol/cluster/message-definition.ts';
-import { messages } from '../../protocol/cluster/messages.ts';
 import {
   cycleGreensSchema,
   districtSchema,
@@ -47,41 +45,19 @@ import {
   commandTables,
   factTables,
   groupByTopic,
-  journalCommands,
   journalFields,
   journalKinds,
 } from './journal-pages.ts';
 import { fileLimits } from './limit-table.ts';
 import { formatMermaid } from './mermaid.ts';
+import { messageTables } from './message-page.ts';
 import { metrics } from './metric-page.ts';
 import { rsmpAlarms, rsmpCharts, rsmpCommands, rsmpStatuses } from './rsmp-pages.ts';
-import { fieldsOf, formatType } from './schema-text.ts';
+import { fieldsOf, formatShortType } from './schema-text.ts';
 import { TRAFFIC_PICTURES, TRAFFIC_SECTIONS } from './traffic-pages.ts';
 
 /** Package root, whether this file runs from source or from `dist/`. */
 const ROOT = resolvePackagePath('./');
-
-const TRANSPORT_LABELS = { all: 'multicast', one: 'TCP', both: 'multicast or TCP' };
-
-const messageTables = (): string =>
-  groupByTopic(Object.entries(messages))
-    .map(([topic, entries]) => [`### ${topic}`, ...entries.map(messageSection)].join('\n\n'))
-    .join('\n\n');
-
-const messageSection = ([type, definition]: [string, MessageDefinition]): string => {
-  const { scope, from, to, via, when, payload } = definition;
-  const rows = fieldsOf(payload).map(
-    ({ name, isOptional, schema }) =>
-      `| \`${name}\`${isOptional ? '?' : ''} | ${formatType(schema, name)} | ${schema.description} |`,
-  );
-  const head = [
-    `#### ${type}`,
-    `*From:* ${from}. *To:* ${to}. *Transport:* ${TRANSPORT_LABELS[via]}. *Cluster:* ${scope === 'open' ? 'any' : 'own'}.`,
-    when,
-  ];
-  const table = rows.length > 0 ? ['| Field | Type | Description |\n|---|---|---|', ...rows] : [];
-  return [...head, table.join('\n') || 'No fields.'].join('\n\n');
-};
 
 const timingTable = (): string => {
   const defaults: Readonly<Record<string, number>> = lan();
@@ -137,9 +113,7 @@ const fieldTable = (schema: object): string =>
     ...fieldsOf(schema).map(({ name, isOptional, schema: field }) => {
       const description =
         LINK_DESCRIPTIONS[name] ?? field.description ?? DISTRICT_DESCRIPTIONS[name] ?? '';
-      const type =
-        DISTRICT_TYPES[name] ??
-        formatType(field, name).replace(/string, [^|,]* characters/g, 'string');
+      const type = DISTRICT_TYPES[name] ?? formatShortType(field, name);
       return `| \`${name}\`${isOptional ? '?' : ''} | ${type} | ${description} |`;
     }),
   ].join('\n');
@@ -223,7 +197,6 @@ const SECTION_GENERATORS: Readonly<Record<string, () => string>> = {
   journalKinds,
   journalFields,
   factTables,
-  journalCommands,
   metrics,
   fileLimits,
   alarmKinds,

@@ -13,7 +13,7 @@ import { journalTable, UNJOURNALED_FACTS } from '../../protocol/journal/journal.
 import { resolvePackagePath } from '../../runtime/files/installation.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { findMachineFile } from '../../xstate-tools/test-generator/command/machine-file.ts';
-import { type Field, fieldsOf, formatType } from './schema-text.ts';
+import { type Field, fieldsOf, formatShortType, formatType } from './schema-text.ts';
 
 /** Package root, whether this file runs from source or from `dist/`. */
 const ROOT = resolvePackagePath('./');
@@ -124,18 +124,16 @@ export const factTables = (): string => {
     .join('\n\n');
 };
 
-/** Generates the table of replicated log commands, with field types if `includeTypes` is true. */
-const logCommandTable = (includeTypes: boolean): string => {
+/** Generates the table of replicated log commands, with the types of their fields. */
+export const commandTables = (): string => {
   const descriptionOf = createDescriptionLookup('protocol/cluster/log-commands.ts', 'commandTable');
   const formatTypedField = ({ name, isOptional, schema }: Field): string =>
-    `\`${name}\`${isOptional ? '?' : ''}: ${formatType(schema, name)}`;
+    `\`${name}\`${isOptional ? '?' : ''}: ${formatShortType(schema, name)}`;
   return [
     '| Kind | Fields | Description |\n|---|---|---|',
-    ...Object.entries(commandTable).map(([kind, { schema }]) => {
-      const fields = fieldsOf(schema).map(includeTypes ? formatTypedField : formatShortField);
-      return `| \`${kind}\` | ${fields.join(includeTypes ? '; ' : ', ')} | ${descriptionOf(kind)} |`;
-    }),
+    ...Object.entries(commandTable).map(
+      ([kind, { schema }]) =>
+        `| \`${kind}\` | ${fieldsOf(schema).map(formatTypedField).join('; ')} | ${descriptionOf(kind)} |`,
+    ),
   ].join('\n');
 };
-export const commandTables = (): string => logCommandTable(true);
-export const journalCommands = (): string => logCommandTable(false);

@@ -58,6 +58,10 @@ export const formatType = (schema: Schema, name = ''): string => {
   return schema.type ?? 'any';
 };
 
+/** Like `formatType`, but without the lengths of strings, which the JSON Schemas state. */
+export const formatShortType = (schema: Schema, name: string): string =>
+  formatType(schema, name).replace(/string, [^|,;]*? characters/g, 'string');
+
 const formatArray = ({ items, minItems, maxItems }: Schema): string => {
   if (Array.isArray(items)) return formatTuple(items);
   const range = formatRange(minItems, maxItems);
