@@ -4,21 +4,13 @@ import { type Chart, flattenStates } from '../../visualizer/views/statecharts/ch
 const formatTable = (heading: string, rows: readonly string[]): string[] =>
   rows.length === 0 ? [] : [[`| ${heading} | Meaning |`, '|---|---|', ...new Set(rows)].join('\n')];
 
-/** Returns the tables of the states, the delayed transitions and the composite guards. */
+/** Returns the tables of the states and the composite guards. */
 export const formatChartTables = ({ root, transitions }: Chart): string[] => [
   ...formatTable(
     'State',
     root.states
       .flatMap(flattenStates)
       .map(({ path, description }) => `| \`${path}\` | ${description} |`),
-  ),
-  ...formatTable(
-    'Delay',
-    transitions
-      .filter(({ kind }) => kind === 'after')
-      .map(
-        ({ trigger, from, description }) => `| \`${trigger}\` in \`${from}\` | ${description} |`,
-      ),
   ),
   ...formatTable(
     'Guard',

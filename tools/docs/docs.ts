@@ -30,11 +30,6 @@ import {
   timingSchema,
 } from '../../protocol/district/timing.ts';
 import { resolvePackagePath } from '../../runtime/files/installation.ts';
-import {
-  formatSpecLocation,
-  type Requirement,
-  requirements,
-} from '../../simulation/conformance/requirements.ts';
 import { readChart } from '../../visualizer/views/statecharts/read-chart.ts';
 import { findMachineFile } from '../../xstate-tools/test-generator/command/machine-file.ts';
 import { mutantReport, mutantScores } from '../mutation/report.ts';
@@ -149,18 +144,6 @@ const charts = (): string =>
     )
     .join('\n\n');
 
-/**
- * Generates the table of conformance requirements, in the order of the sections of
- * docs/reference/protocol.md.
- */
-const conformanceTable = (): string =>
-  [
-    '| Section | Requirement |\n|---|---|',
-    ...Object.values<Requirement>(requirements).map(
-      (requirement) => `| ${formatSpecLocation(requirement)} | ${requirement.text}. |`,
-    ),
-  ].join('\n');
-
 const greenRules = (): string =>
   [
     '| Rule | What it does | Steering and forecast |\n|---|---|---|',
@@ -188,7 +171,7 @@ const SECTION_GENERATORS: Readonly<Record<string, () => string>> = {
   link: () => fieldTable(linkSchema),
   plan: () => fieldTable(numberedPlanSchema),
   discovery: () => fieldTable(discoverySchema),
-  sentences: conformanceTable,
+
   charts,
   mutants: mutantReport,
   mutantScores,
@@ -226,7 +209,7 @@ export const GENERATED_FILES: readonly string[] = [
   'docs/reference/commands.md',
   'docs/connect/rsmp.md',
   'gateways/rsmp/README.md',
-  'docs/operate/cities.md',
+  'gateways/README.md',
   'docs/operate/monitoring.md',
   'docs/operate/signal-timing.md',
   'docs/design/benchmarks.md',

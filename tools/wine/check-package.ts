@@ -24,9 +24,7 @@ const IDLE_TIMEOUT_MS = 30_000;
 
 const windowsNode = process.env['WIN_NODE'] ?? '';
 if (!existsSync(windowsNode) || spawnSync('wine', ['--version']).error) {
-  console.error(
-    'this test needs Wine, and the path of a node.exe in WIN_NODE: see docs/start/platforms.md',
-  );
+  console.error('this test needs Wine, and the path of a node.exe in WIN_NODE: see test/README.md');
   process.exit(2);
 }
 
