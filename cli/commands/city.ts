@@ -80,13 +80,8 @@ export const cityCommand: ClusterCommand = new ClusterCommand('city', {
       'Operator commands that are run with `--nats` reach the district through ' +
         'this gateway. The gateway forwards them only if its own key file ' +
         'authorises them; create such a key with `greenwave key add --gateway`.',
-      'Neighbouring districts notify each other of vehicles that cross their ' +
-        'border, if their district files list the connecting streets.',
-      'With `--corridor`, the districts agree on a common cycle, so that green waves ' +
-        'continue across their borders (see docs/operate/cities.md#corridors). This requires a ' +
-        'synchronised clock, and a key that permits `plan` if the district uses keys.',
-      'The signals keep running if the NATS server, the control centre or this ' +
-        'gateway fails. `greenwave city-config` writes the configuration of the servers.',
+      'The signals keep running if the NATS server, the control centre or this gateway fails. ' +
+        'docs/operate/cities.md describes the servers, and what `--corridor` requires.',
     ],
     examples: [
       {

@@ -44,9 +44,6 @@ export const inputsCommand: DocumentedCommand = new DocumentedCommand('inputs')
         'Run the command on the host of the node, as the same user and with the same TMPDIR.',
       'In a terminal, the command shows a live table of all channels. Otherwise it prints one ' +
         'line for each change. With `--dry-run`, it can run beside the process that serves the node.',
-      'A source that is offline, stale, malformed or flooding is reported to the node as failed. ' +
-        'The node raises an alarm and serves the affected signal groups without detection. The ' +
-        'command reconnects by itself.',
     ],
     examples: [
       {

@@ -112,30 +112,20 @@ export const lampsCommand: DocumentedCommand = new DocumentedCommand('lamps')
         'If the feedback differs from the commanded state, or an output cannot be switched, ' +
         'the intersection is latched to flashing until `greenwave clear` is run. With ' +
         '`--key-file`, clearing the latch requires a key that permits `clear`.',
-      'If DIR/INTERSECTION/watchdog exists, the driver toggles its `value` every 25 ms to feed a ' +
-        'hardware watchdog. The pulse stops, and the intersection is latched, after a failed ' +
-        'write, a gap of more than 200 ms, or a green or amber that stays lit.',
       'On SIGTERM or SIGINT, the driver ends each green after its minimum time, shows amber, ' +
         'and then exits. Further signals have no effect, except SIGKILL. The process manager must ' +
         'wait for this sequence, or greens stay lit. At startup, the driver prints the maximum ' +
         'shutdown time: the longest minimum green plus the longest amber and red ' +
-        'clearance. Set the timeout with `TimeoutStopSec` in systemd, `stop_grace_period` ' +
-        'or `docker stop --time` in Docker (10 seconds by default), or ' +
-        '`terminationGracePeriodSeconds` in Kubernetes (30 seconds by default).',
+        'clearance. docs/operate/installation.md#graceful-shutdown says how to set the timeout.',
       'With `--driver files:DIR`, the driver refuses an unreviewed intersection, and an unlisted ' +
         'conflict or a yellow trap that the file does not accept. It also refuses a short amber, ' +
         'minimum green, walk or pedestrian clearance, and a signal group without conflicts, unless the file ' +
         'accepts it or this cabinet already runs it. `--check` lists all of these.',
-      'Simulated lamps (`terminal` and `memory`) stop when a driver of real lamps starts for the ' +
-        'same intersection. From then on, they run on this host only with `--socket`.',
-      'If the district file or the key file cannot be used, a driver that has driven these pins ' +
-        'before shows the fault display and reports the cause. It refuses greens and `clear`, and ' +
-        'resumes by itself once the file is corrected.',
-      'The driver waits for linked pins that are not set up yet. While its latch or its key records ' +
-        'are late or unreadable, it shows the latch display, and then continues by itself.',
       'Output never blocks or stops the driver, even if the terminal is ' +
         'paused, the reading process exits or the disk is full. Lines that ' +
         'cannot be written in time are dropped and counted.',
+      'docs/connect/lamps.md describes the watchdog output and simulated lamps, and ' +
+        'docs/operate/installation.md#unusable-files what happens if a file cannot be used.',
     ],
     examples: [
       {

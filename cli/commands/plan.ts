@@ -75,8 +75,9 @@ export const planCommand: ClusterCommand = new ClusterCommand('plan')
     notes: [
       'The plan is validated against the district’s committed state, and all errors are ' +
         'listed. The plan stays active after a leader change and ' +
-        'at all times of day, even when the district file schedules another plan. An ' +
-        'intersection that the plan lacks, such as one that joins later, runs without a plan.',
+        'at all times of day, even when the district file schedules another plan, until it is ' +
+        'replaced, or cancelled with `--automatic`. An intersection that the plan lacks, such ' +
+        'as one that joins later, runs without a plan.',
       '`--cycle`, `--offset` and `--split` apply a modified copy of the active plan under a ' +
         'new name. When the cycle or a split changes, the other stages share the remaining ' +
         'time in the same proportions as before, and never get less than their minimum. The ' +
@@ -84,9 +85,6 @@ export const planCommand: ClusterCommand = new ClusterCommand('plan')
       '`--cycle` does not affect an intersection that runs free, ignores plans or has an ' +
         'unrelated cycle of its own. If that leaves none, and nothing else is changed, nothing ' +
         'is committed: the schedule stays in force, and `--json` prints `"unchanged": true`.',
-      'A manually applied plan stays active until it is replaced, or cancelled with ' +
-        '`--automatic`. Once it is cancelled, the district again selects plans by time of ' +
-        'day and traffic.',
       'If the outcome is unknown, `greenwave history` shows whether the plan was committed. To ' +
         'cancel it, apply another plan or use `--automatic`.',
       'If all signal groups of a node turn green only on demand, the command does not wait ' +

@@ -80,12 +80,8 @@ export const preemptCommand: ClusterCommand = new ClusterCommand('preempt')
         'node is disconnected. By default (`preemptRanks`), it takes precedence over all calls ' +
         'in the replicated log.',
       'For a shared intersection, the command shows when each node received the call, ended ' +
-        'its conflicting green and turned green. If a node with a conflicting green does not ' +
-        'respond, the other nodes can wait about 30 seconds for that node’s right-of-way lease ' +
-        '(its time-limited permission to show green) to expire. At a shared intersection, ' +
-        '`--local` is best effort: the local node must commit the call to the replicated ' +
-        'log, which requires a leader and a quorum. By default (`preemptRanks`), a `--local` ' +
-        'call takes precedence over calls that did not come from a cabinet input.',
+        'its conflicting green and turned green. That can take about 30 seconds, and even ' +
+        '`--local` needs a leader there. See docs/operate/shared-intersections.md.',
     ],
     examples: [
       {

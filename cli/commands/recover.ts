@@ -52,9 +52,7 @@ export const recoverCommand: DocumentedCommand = new DocumentedCommand('recover'
         'until they discover the recovered cluster.',
       'If the node ran with `--key-file`, `--yes` requires a key with the permission `recover`. Pass it with `--key-file`. ' +
         'Without `--data`, the default store of a node that ran with a key or `--insecure` is found only with one of these options.',
-      'Use `--by-file` for configuration changes that cannot be applied to a running ' +
-        'district: stop all nodes, update all district files, recover one node with this ' +
-        'option, and start all nodes.',
+      'docs/operate/installation.md#change-the-cluster-timeouts says when to use `--by-file`.',
     ],
     examples: [
       {
