@@ -10,7 +10,7 @@
 import { withoutState } from '../../protocol/cluster/event.ts';
 
 /** The version of the inspection format. Receivers only check that the field is present. */
-const VERSION = '0.7.2';
+const VERSION = '0.7.3';
 /**
  * Maximum length of a serialised event or snapshot, in characters. A longer one is sent without its
  * content, because it would delay all other messages.

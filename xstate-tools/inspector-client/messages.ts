@@ -17,7 +17,7 @@ export const GREETING = '{"type":"greenwave.inspector"}';
 export const HEARTBEAT = '{"type":"greenwave.heartbeat"}';
 export const HEARTBEAT_INTERVAL_MS = 1_000;
 /** The version of Stately's format. Receivers only check that the field is present. */
-export const FORMAT_VERSION = '0.7.2';
+export const FORMAT_VERSION = '0.7.3';
 /** The event of a snapshot that replaces messages which were dropped. */
 export const SKIPPED_EVENT = 'inspector.skipped';
 const EVENT_TYPE_CHARS_MAX = 500;

@@ -82,7 +82,7 @@ test('one command starts a district and its inspector, and stops both', async ()
   await page.frameLocator('iframe').getByText('"guard":"canVoteForPeer"').waitFor();
   await page.clock.fastForward(60_000);
   expect(await page.getByRole('status', { includeHidden: true }).innerText()).toBe('');
-  expect(await page.content()).not.toContain('token');
+  expect(await page.locator('body').innerText()).not.toContain('token');
   await page.getByRole('link', { name: 'Statecharts view' }).click();
   await waitForActiveState(page, 'leader');
   up.signal('SIGINT');

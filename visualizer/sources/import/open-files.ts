@@ -4,7 +4,6 @@
  */
 import { LogError } from '../../../formats/event-log/log-error.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
-import { openEventLogs } from '../event-log-source.ts';
 import { readFileBytes } from '../file-bytes.ts';
 import { decodeJournal, FileSource, parseJournal } from '../file-source.ts';
 import { parseSimulationQuery } from '../simulation-link.ts';
@@ -58,6 +57,10 @@ export const createSimulation = ({ fileName, content }: OpenedDistrict): Source 
   const district = { title: fileName, file: content };
   return new SimulationSource({ seed, district, untilMs: 0, done: [] });
 };
+
+/** Loads the readers of event logs on demand, because most visits need none. */
+const openEventLogs = async (files: readonly File[]): Promise<Source> =>
+  (await import('../event-log-source.ts')).openEventLogs(files);
 
 const openJournal = async (file: File): Promise<Source> =>
   new FileSource(file.name, parseJournal(decodeJournal(await readFileBytes(file)), file.name));
