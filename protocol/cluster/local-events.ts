@@ -316,6 +316,19 @@ export const facts = {
      * detectors prove that nobody waits. A group without an entry is never skipped.
      */
     trusted: Type.Optional(Type.Array(Type.Object({ group: text, untilMs: Type.Number() }))),
+    /**
+     * The fast through groups whose sensors do not cover the dilemma zone, and the share of their
+     * drivers that recent ambers have caught there. `factors` are the announced arrivals that an amber
+     * would meet in each coming second, as multiples of the mean flow. They are empty without forecasts.
+     */
+    dilemma: Type.Optional(
+      Type.Object({
+        share: Type.Number(),
+        groups: Type.Array(
+          Type.Object({ group: text, perS: Type.Number(), factors: Type.Array(Type.Number()) }),
+        ),
+      }),
+    ),
     /** The signal groups that lead only into full links. */
     spillback: Type.Optional(Type.Array(text)),
     /** Accepted for compatibility, and ignored. */

@@ -70,7 +70,8 @@ given('a node', `
       redS: 0, waitAtRedS: 0, stuckS: 0, barredS: 0, flow: 0}], lanes: [], steps: 0};
       greenUtilisation = {steps: 0, uses: []}; leader = null; flowsReportedMs = null; platoons = [];
       fullStreets = []; forecastSentMs = null; emptyForecastSentMs = null; linkUse = []; greens =
-      []; zones = []; queueStarts = []; unannounced = []; standing = []
+      []; zones = []; queueStarts = []; unannounced = []; standing = []; dilemma = {exposed: [],
+      drivers: 0, vehicles: 0}
   lamps.shown → stays; lamps.p = green; lamps.q = red
   orders.changed → stays
   orders.changed, orders x sensor l true 1 → stays; forced = [{of: l, on: true}]
@@ -87,7 +88,8 @@ given('a node without lamps', `
       recallCalls = []; hasEstimate = false; estimator = {waits: [], waitsInside: [], groups: [],
       lanes: [], steps: 0}; greenUtilisation = {steps: 0, uses: []}; leader = null; flowsReportedMs
       = null; platoons = []; fullStreets = []; forecastSentMs = null; emptyForecastSentMs = null;
-      linkUse = []; greens = []; zones = []; queueStarts = []; unannounced = []; standing = []
+      linkUse = []; greens = []; zones = []; queueStarts = []; unannounced = []; standing = [];
+      dilemma = {exposed: [], drivers: 0, vehicles: 0}
   arrivals.forecast → stays
   sensors.read → sighted; silence of sighted in 3500 ms
 `);

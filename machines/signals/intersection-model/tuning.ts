@@ -50,6 +50,25 @@ export const MAIN_STREET_LOOKAHEAD_S = 35;
 /** Candidate ends of the current green. The last lets every announced vehicle pass. */
 export const MAIN_STREET_ENDS_S = [...CANDIDATE_ENDS_S, 24, 28, 32, 36];
 
+// Dilemma zones that the sensors do not cover
+
+/** Sensors cover a dilemma zone if they reach this share of the distance to its far end. */
+export const DILEMMA_REACH_SHARE = 0.9;
+/** Time constant of the estimated share of caught drivers. It spans several cycles. */
+export const DILEMMA_DECAY_S = 900;
+/** An announced gap still has this share of the mean flow, because travel times vary. */
+export const UNANNOUNCED_SHARE = 0.25;
+/** The multiple of the mean flow that an amber meets in a gap that has yet to be announced. */
+export const LATER_AMBER_FACTOR = 0.35;
+/**
+ * A second of fast green is worth the delay of `vehicles` while the share of caught drivers is
+ * `atRatio` times that of the plan. The worth grows exponentially with that ratio, up to `vehiclesMax`.
+ * On five streets of Tempe, a limit of 150 lost nearly all gain in delay, and spared few further drivers.
+ */
+export const AMBER_WEIGHT = { vehicles: 10, atRatio: 0.7, steepness: 8, vehiclesMax: 25 };
+/** Only this much further green saves ambers, because later ends are not among the candidates. */
+export const AMBER_SAVING_S_MAX = 24;
+
 // Free operation
 
 /**

@@ -21,7 +21,7 @@ import {
 import { type GroupTiming, timingTableOf } from './timing-table.ts';
 
 /** Time added to the minimum walk, because a late timer shortens the displayed walk. */
-const WALK_MARGIN_MS = 200;
+export const WALK_MARGIN_MS = 200;
 const WALK_END = forceOff('walkTime');
 
 /**
@@ -45,6 +45,16 @@ export const scheduleWalkEnds = (
     return withLast(greens, { untilMs: Math.max(endMs, earliestMs), end: WALK_END });
   });
 };
+
+/** True if a walk is scheduled to end after `atMs`. */
+export const isWalkEnding = (
+  intersection: Intersection,
+  times: GreenTimes,
+  atMs: number,
+): boolean =>
+  intersection.groups.some(
+    ({ id, kind }) => kind === 'pedestrian' && (lastGreenOf(times, id)?.untilMs ?? atMs) > atMs,
+  );
 
 /** True if a stage gives green to anything but pedestrians. */
 export const hasVehicleGreen = (intersection: Intersection, stage: Stage): boolean =>

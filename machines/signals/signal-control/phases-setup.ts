@@ -59,7 +59,7 @@ import {
   serveTransitCalls,
 } from './stages/preemption-calls.ts';
 import { canServe, holdFor, redirectChange } from './stages/preemption-stage.ts';
-import { findMainStreet, plannedMinGreenMs, TIMER_MARGIN_MS } from './stages/splits.ts';
+import { describePlanToPlanner, plannedMinGreenMs, TIMER_MARGIN_MS } from './stages/splits.ts';
 import { COMMAND_LEAD_MS } from './stages/stage-change.ts';
 
 /**
@@ -456,8 +456,8 @@ export const phasesSetup = setup({
       if (context.mode.sensorMode !== 'adaptive' || context.conditions?.detection === 'external')
         return;
       if (!intersection || !current || !expected || !ownProgramOf(intersection)) return;
-      const mainStreet = findMainStreet({ plan, intersection });
-      const view = { intersection, stage: current.stage, expected, walks, mainStreet };
+      const planned = describePlanToPlanner({ plan, intersection });
+      const view = { intersection, stage: current.stage, expected, walks, ...planned };
       const forecasts = checkForecast(context.forecasts, view, event.at);
       if (forecasts === context.forecasts) return;
       assignWithMode({ context, event, enqueue }, { forecasts });

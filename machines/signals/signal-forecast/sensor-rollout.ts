@@ -47,8 +47,11 @@ export const rollOutSensorControl = (
   const update = createUpdate(input, last, Math.max(at, last.fromMs));
   // The choices of an external controller cannot be predicted.
   if (!update || update.view.expected.requestedStage !== undefined) return [];
+  // Actuated control puts no price on its ambers.
   const [first, ...upcoming] =
-    sensorMode === 'adaptive' ? planWithinRules(update) : planAhead(update.view);
+    sensorMode === 'adaptive'
+      ? planWithinRules(update)
+      : planAhead({ ...update.view, cycleS: undefined });
   let atMs = update.atMs + (first?.untilS ?? 0) * 1000;
   const rollout: StartedGreen[] = [];
   for (const { stage, fromS, untilS } of upcoming) {

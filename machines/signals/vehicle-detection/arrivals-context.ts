@@ -13,6 +13,7 @@ import type { LinkUse } from './links/unused-links.ts';
 import type { ForcedSensor } from './readings/forced-sensors.ts';
 import type { SensorState } from './readings/sensor-diagnostics.ts';
 import type { QueueStart } from './readings/unstated-zones.ts';
+import type { DilemmaExposure } from './unseen/dilemma-exposure.ts';
 import type { UnseenDemand } from './unseen/unseen-demand.ts';
 
 export interface ArrivalsInput {
@@ -26,6 +27,7 @@ export interface Context extends ArrivalsInput {
   readonly lamps: Lamps;
   readonly estimator: EstimatorState;
   readonly unseen: UnseenDemand;
+  readonly dilemma: DilemmaExposure;
   readonly standing: StandingQueues;
   readonly greenUtilisation: GreenUtilisation;
   /** The stopped vehicles that have left green unused, and may be parked. */

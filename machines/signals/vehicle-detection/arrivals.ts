@@ -40,6 +40,7 @@ import { updateLinkUse } from './links/unused-links.ts';
 import { observeTraffic } from './observation.ts';
 import { extractForcedSensors, selectForcedSensors } from './readings/forced-sensors.ts';
 import { missesVehicles } from './unseen/detection-rate.ts';
+import { initialDilemmaExposure } from './unseen/dilemma-exposure.ts';
 import { initialUnseenDemand } from './unseen/unseen-demand.ts';
 
 export type { ArrivalsInput, Context };
@@ -133,6 +134,7 @@ export const arrivalsMachine = setup({
       trust: forgetDetections(trust),
       estimator: initialEstimatorState(intersection ?? { groups: [] }),
       standing: initialStandingQueues,
+      dilemma: initialDilemmaExposure,
       greens: [],
       zones: [],
       unannounced: [],
@@ -181,6 +183,7 @@ export const arrivalsMachine = setup({
     queueStarts: [],
     unannounced: [],
     standing: initialStandingQueues,
+    dilemma: initialDilemmaExposure,
   }),
   initial: 'blind',
   on: {

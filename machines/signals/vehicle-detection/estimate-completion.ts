@@ -10,19 +10,20 @@ import { recallVehicles } from './calls/recall.ts';
 import { addInferredDepartures, removeMaxedOutQueues } from './lanes/presence-zones.ts';
 import { addQueueMeasurements, updateStandingQueues } from './lanes/standing-queues.ts';
 import { describeInside, type TrafficEstimate } from './lanes/traffic-estimate.ts';
-import { expectedFromNeighbours, findArrivalFactors } from './links/platoon-forecast.ts';
+import { expectedFromNeighbours, forecastArrivalFactors } from './links/platoon-forecast.ts';
 import { addStorageRatios } from './links/queue-storage.ts';
 import { findBlockedGroups } from './links/spillback.ts';
 import { findUnfedGroups } from './links/unused-links.ts';
 import type { Observation } from './observation.ts';
 import { findForcedCalls } from './readings/forced-sensors.ts';
+import { updateDilemmaExposure } from './unseen/dilemma-exposure.ts';
 import { describeDetection, estimateUnseenDemand } from './unseen/unseen-demand.ts';
 
 /** Returns the estimate for the stage controller, and the state for the next sensor update. */
 export const completeEstimate = (
   previous: Context,
   { intersection, event, diagnosis, read, expected, state }: Observation,
-): { estimate: TrafficEstimate; state: Pick<Context, 'unseen' | 'standing'> } => {
+): { estimate: TrafficEstimate; state: Pick<Context, 'unseen' | 'standing' | 'dilemma'> } => {
   const { lamps, links } = previous;
   const { estimator, platoons, zones } = state;
   const { recalled } = diagnosis;
@@ -38,7 +39,11 @@ export const completeEstimate = (
     frame: addInferredDepartures(event, zones),
     diagnosis,
     detected: expected.lanes,
-    arrivalFactors: findArrivalFactors(platoons, neighbourhood, observation),
+    arrivalFactors: new Map(
+      [...forecastArrivalFactors(platoons, neighbourhood, observation, [0])].map(
+        ([group, [factor = 1]]) => [group, factor],
+      ),
+    ),
     recalled,
     unfed: findUnfedGroups(previous.linkUse, neighbourhood),
   });
@@ -57,6 +62,10 @@ export const completeEstimate = (
     ...recallVehicles(intersection, estimator.groups, [...recalled, ...called]),
   ];
   const spillback = findBlockedGroups(previous.fullStreets, neighbourhood, event.at);
+  const dilemma = updateDilemmaExposure(previous.dilemma, neighbourhood, {
+    ...observation,
+    platoons,
+  });
   const estimate: TrafficEstimate = {
     ...expected,
     lanes,
@@ -69,6 +78,7 @@ export const completeEstimate = (
     ...(coming.length > 0 && { coming }),
     ...(spillback.length > 0 && { spillback }),
     ...describeDetection(unseen),
+    ...dilemma.estimate,
   };
-  return { estimate, state: { unseen, standing } };
+  return { estimate, state: { unseen, standing, dilemma: dilemma.exposure } };
 };

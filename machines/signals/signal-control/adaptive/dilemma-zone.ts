@@ -3,26 +3,11 @@
  * amber and others do not. Only through traffic on fast roads is protected. Pure helper functions
  * for `green-rules.ts`.
  */
-import type { Intersection } from '../../../../protocol/district/district.ts';
 import { DILEMMA_ZONE } from '../../../../protocol/district/signal-rules.ts';
-import { memoise } from '../../../../protocol/memoise.ts';
+import { fastMovementsOf } from '../../intersection-model/fast-movements.ts';
 import { type GreenTimes, openGreenOf } from '../../intersection-model/green-times.ts';
 import { HEADWAY_S } from '../../intersection-model/lane-groups.ts';
-import { lanesByIdOf } from '../../intersection-model/lane-index.ts';
 import type { TrafficView } from '../planner/planner-input.ts';
-
-/** The through movements of fast roads. */
-type FastMovements = readonly { readonly lane: string; readonly group: string }[];
-
-const fastMovementsOf = memoise((intersection: Intersection): FastMovements => {
-  const lanes = lanesByIdOf(intersection);
-  return intersection.groups.flatMap(({ id, kind, speedMps, movements = [] }) =>
-    movements
-      .filter(({ direction = 's' }) => kind === 'vehicle' && direction === 's')
-      .filter(({ from }) => (speedMps ?? lanes.get(from)?.speedMps ?? 0) >= DILEMMA_ZONE.fromMps)
-      .map(({ from }) => ({ lane: from, group: id })),
-  );
-});
 
 /** The greens before and after a stage change that is decided for `atMs`. */
 interface Ends {

@@ -9,12 +9,12 @@ import { greenGroupsOf } from '../../../../protocol/district/queries.ts';
 import { hasGreenAfter, openGreenOf } from '../../intersection-model/green-times.ts';
 import type { Green } from '../../intersection-model/stage-sequence.ts';
 import { timingTableOf } from '../../intersection-model/timing-table.ts';
-import { endWalksAtMinimum } from '../../intersection-model/walks.ts';
+import { endWalksAtMinimum, isWalkEnding, WALK_MARGIN_MS } from '../../intersection-model/walks.ts';
 import { applyFreeTiming } from '../actuated/free-operation.ts';
 import { listBlockedGroups } from '../planner/congestion-policy.ts';
 import type { TimedView, TrafficView } from '../planner/planner-input.ts';
 import { listTransitArrivals } from '../plans/transit-priority.ts';
-import { type ControllerState, findMainStreet } from '../stages/splits.ts';
+import { type ControllerState, describePlanToPlanner } from '../stages/splits.ts';
 import {
   COMMAND_LEAD_MS,
   changeStage,
@@ -48,8 +48,8 @@ export const createUpdate = (state: ControllerState, current: Green, at: number)
   const intersection = applyFreeTiming(state);
   const transit = listTransitArrivals(state.calls, at);
   const atMs = at + COMMAND_LEAD_MS;
-  const mainStreet = findMainStreet(state);
-  const view = { intersection, stage: current.stage, expected, walks, transit, mainStreet };
+  const planned = describePlanToPlanner(state);
+  const view = { intersection, stage: current.stage, expected, walks, transit, ...planned };
   return { state, view, current, atMs, nextAtMs: atMs + expected.stepS * 1000 };
 };
 
@@ -140,7 +140,9 @@ export const timeChange = (
       ...(sensorMode === 'adaptive' && { keepsAcceptedTraps: false }),
     });
   const { next, beginMs } = changeAt(atMs);
-  if (changeAt(nextAtMs).next.fromMs <= next.fromMs) return null;
+  // To save the margin of a walk, the change would have to be decided a whole clearance ahead.
+  const marginMs = isWalkEnding(intersection, current.times, atMs) ? WALK_MARGIN_MS : 0;
+  if (changeAt(nextAtMs).next.fromMs <= next.fromMs + marginMs) return null;
   return { next: { ...next, times: endWalksAtMinimum(intersection, next, beginMs) }, beginMs };
 };
 

@@ -8,7 +8,8 @@
  * completes the candidate by repeatedly choosing the stage with the highest discharge rate. The
  * cost of a plan is the weighted delay of all known vehicles, plus penalties for each stop, for its
  * duration and for overrunning a waiting limit. A plan lasts until all known vehicles are served,
- * so the time that a change loses is charged to every vehicle that still waits.
+ * so the time that a change loses is charged to every vehicle that still waits. The amber of a fast
+ * road also costs the drivers that it may catch in their dilemma zone (`amber-costs.ts`).
  *
  * The known vehicles include those that neighbours announce (`platoon-forecast.ts`). A plan that
  * stops a platoon is expensive, so greens line up along a street without a common cycle.
@@ -175,8 +176,9 @@ function* searchPlans(search: Search): Generator<Candidate | null> {
       yield { endS, next };
     }
   }
-  const canHold = search.holdS > 0;
-  if (canHold && search.start(HORIZON_S).computeDelay(HORIZON_S) < bestCost - EPSILON) yield null;
+  if (search.holdS <= 0) return;
+  const held = search.start(HORIZON_S);
+  if (held.computeDelay(HORIZON_S) + held.laterAmberCost < bestCost - EPSILON) yield null;
 }
 
 /**
@@ -243,7 +245,7 @@ const simulatePlan = (
     const last = green && greens?.pop();
     if (last) greens?.push({ ...last, untilS: rollout.nowS });
   }
-  return computeCost(Math.max(HORIZON_S, rollout.nowS));
+  return computeCost(Math.max(HORIZON_S, rollout.nowS)) + rollout.laterAmberCost;
 };
 
 /**

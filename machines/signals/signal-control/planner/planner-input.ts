@@ -14,6 +14,7 @@ import {
 import { hasArrow } from '../../intersection-model/turn-index.ts';
 import type { TrafficEstimate } from '../../vehicle-detection/lanes/traffic-estimate.ts';
 import type { Deadline } from '../stages/waiting-limit.ts';
+import { type AmberCost, listAmberCosts } from './amber-costs.ts';
 import { listBlockedGroups } from './congestion-policy.ts';
 import { buildStorage, type Exit, findExit, type Storage } from './internal-storage.ts';
 import { NOT_SERVED, PERMISSIVE, PROTECTED, type StageTable } from './stage-table.ts';
@@ -36,6 +37,8 @@ export interface TrafficView {
   readonly transit?: readonly TransitArrival[];
   /** The signal groups that have main-street priority. */
   readonly mainStreet?: readonly string[] | undefined;
+  /** The cycle of the plan, whose ambers are the reference for dilemma zones. */
+  readonly cycleS?: number | undefined;
   /** The greens so far, and the waiting limits. Without them, neither restricts a change. */
   readonly history?: {
     readonly atMs: number;
@@ -127,6 +130,7 @@ export interface QueueSnapshot {
   readonly due: readonly DueGroup[];
   /** True if main-street priority applies to this run. */
   readonly favoursMainStreet: boolean;
+  readonly ambers: readonly AmberCost[];
 }
 
 /** A signal group by its index, and the time until a waiting limit forces a change to it. */
@@ -216,6 +220,7 @@ export const buildQueueSnapshot = (table: StageTable, view: TrafficView): QueueS
     readyS: table.computeReadyS(history?.times ?? {}, history?.atMs ?? 0),
     due: listDueGroups(table, view),
     favoursMainStreet: mainStreet !== undefined,
+    ambers: listAmberCosts(table, view),
   };
 };
 

@@ -10,6 +10,7 @@ import {
   QUEUE_GAP_S,
   STOP_DELAY,
 } from '../../intersection-model/tuning.ts';
+import type { AmberCost } from './amber-costs.ts';
 import type { DueGroup, QueuedVehicle, QueueSnapshot } from './planner-input.ts';
 import { LONG_AGO_S, NOT_SERVED } from './stage-table.ts';
 
@@ -41,7 +42,9 @@ export class Rollout {
   /** Beginning of the last stage change, and the starts of the signal groups after it. */
   #changeS = 0;
   #startsS: readonly number[] | undefined;
-  /** Delay and stops of the departed vehicles, in weighted vehicle-seconds. */
+  /** The costs of the greens that have yet to end. */
+  #ambers: readonly AmberCost[];
+  /** Delay and stops of the departed vehicles, and the ambers so far, in weighted vehicle-seconds. */
   #delay = 0;
   /** The stage that is green, and the time up to which it has been simulated. */
   stage: number;
@@ -54,6 +57,7 @@ export class Rollout {
     this.#snapshot = snapshot;
     this.stage = stage;
     this.due = snapshot.due;
+    this.#ambers = snapshot.ambers;
     this.#readyS = snapshot.readyS.slice();
     this.#firsts = snapshot.firsts.slice();
     this.#departuresS = snapshot.firsts.map(() => Number.NEGATIVE_INFINITY);
@@ -80,6 +84,9 @@ export class Rollout {
       this.#links[k] = { room: storage.capacity[k] as number, weight: 0, enteredS: 0 };
     });
     const row = table.serves[to] as Uint8Array;
+    for (const { group, costAt } of this.#ambers)
+      if (row[group] === NOT_SERVED) this.#delay += costAt(changeS + (endsS[group] as number));
+    this.#ambers = this.#ambers.filter(({ group }) => row[group] !== NOT_SERVED);
     const latestS = Math.max(0, this.due[0]?.inS ?? Number.POSITIVE_INFINITY) + FORCED_CHANGE_S;
     this.lateS = Math.max(this.lateS, changeS + durationS - latestS);
     this.due = this.due.filter((due) => !endsWait(row, due));
@@ -165,6 +172,11 @@ export class Rollout {
     let count = 0;
     for (let vehicle of this.#firsts) for (; vehicle; vehicle = vehicle.follower) count += 1;
     return count;
+  }
+
+  /** Returns the cost of the greens that still run, if they outlast the plan. */
+  get laterAmberCost(): number {
+    return this.#ambers.reduce((sum, { costAt }) => sum + costAt(HORIZON_S), 0);
   }
 
   /** Returns the total delay if all remaining vehicles departed at `atS`. */

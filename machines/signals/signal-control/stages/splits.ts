@@ -124,11 +124,17 @@ export const planFromProgram = memoise(
 export const findPlan = ({ plan, intersection }: Pick<ControllerState, 'plan' | 'intersection'>) =>
   plan?.intersections.find(({ id }) => id === intersection.id);
 
-/** Returns the plan's coordinated signal groups if the intersection has main-street priority. */
-export const findMainStreet = (
-  state: Pick<ControllerState, 'plan' | 'intersection'>,
-): readonly string[] | undefined =>
-  state.intersection.mainStreetPriority ? findPlan(state)?.coordinated : undefined;
+/**
+ * Returns what the adaptive planner takes from the plan: its coordinated signal groups if the
+ * intersection has main-street priority, and its cycle unless the intersection runs free.
+ */
+export const describePlanToPlanner = (state: Pick<ControllerState, 'plan' | 'intersection'>) => {
+  const own = findPlan(state);
+  return {
+    mainStreet: state.intersection.mainStreetPriority ? own?.coordinated : undefined,
+    cycleS: own && !own.free ? (own.cycleS ?? state.plan?.cycleS) : undefined,
+  };
+};
 
 /** Returns the cycle length of the intersection's program or plan, or 0 if it follows neither. */
 export const cycleMsOf = (state: ControllerState): number => {

@@ -146,14 +146,15 @@ const listInflows = (
   });
 
 /**
- * Returns the present arrivals of each signal group as a multiple of its mean flow, if its upstream
- * neighbour sends forecasts. The share that the neighbour does not announce arrives evenly.
+ * Returns the arrivals of each signal group at each of `timesS`, as multiples of its mean flow, if its
+ * upstream neighbour sends forecasts. The share that the neighbour does not announce arrives evenly.
  */
-export const findArrivalFactors = (
+export const forecastArrivalFactors = (
   platoons: readonly Platoon[],
   neighbourhood: Neighbourhood,
   observation: Observation,
-): ReadonlyMap<string, number> => {
+  timesS: readonly number[],
+): ReadonlyMap<string, readonly number[]> => {
   const current = platoons.filter(
     ({ receivedMs }) => observation.at - receivedMs < SILENT_AFTER_MS,
   );
@@ -161,9 +162,11 @@ export const findArrivalFactors = (
   return new Map(
     inflows.flatMap(({ platoon: { perS }, linkFlows, arrivalsPerS, etasS }) => {
       const share = Math.min(1, perS / arrivalsPerS);
-      const arriving = etasS.filter((etaS) => Math.abs(etaS) < PLATOON_SPREAD_S).length;
-      const announced = (share * arriving) / (2 * PLATOON_SPREAD_S * perS);
-      return linkFlows.map(({ group }) => [group, 1 - share + announced] as const);
+      const factors = timesS.map((atS) => {
+        const arriving = etasS.filter((etaS) => Math.abs(etaS - atS) < PLATOON_SPREAD_S).length;
+        return 1 - share + (share * arriving) / (2 * PLATOON_SPREAD_S * perS);
+      });
+      return linkFlows.map(({ group }) => [group, factors] as const);
     }),
   );
 };

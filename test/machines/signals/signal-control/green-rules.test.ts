@@ -1,5 +1,6 @@
 /** The rule that decides an adaptive green gives its name, and the signal forecast uses the same rules. */
 import { expect, test } from 'vitest';
+import { endWalksAtMinimum } from '../../../../machines/signals/intersection-model/walks.ts';
 import { decideGreen } from '../../../../machines/signals/signal-control/adaptive/green-rules.ts';
 import type { TrafficView } from '../../../../machines/signals/signal-control/planner/planner-input.ts';
 import { rollOutSensorControl } from '../../../../machines/signals/signal-forecast/sensor-rollout.ts';
@@ -148,3 +149,12 @@ test.each([
 ])('the signal forecast allows for %s', (_, greenS, view, expected) => {
   expect(forecastAfter(greenS, view)).toEqual(expected);
 });
+
+test.each([6, 7, 8, 20])(
+  'no change is sent ahead of a pedestrian clearance, %i s after the start of a walk of 7 s',
+  (greenS) => {
+    const update = createUpdateAfter(greenS, viewOf({ lanes: side }, { stage: first }));
+    const times = endWalksAtMinimum(intersection, update.current, 0);
+    expect(decideGreen({ ...update, current: { ...update.current, times } }).change).toBeNull();
+  },
+);
