@@ -8,13 +8,16 @@
  * vehicles are therefore scaled by the fraction that recently arrived. No vehicles are forecast until
  * that fraction is known, and only vehicles that will soon arrive are included.
  *
- * *Why a lost or false forecast is harmless.* Announced vehicles are kept apart from detected ones
+ * *Why a false forecast breaks no rule.* Announced vehicles are kept apart from detected ones
  * (`coming`), and only the planner's cost reads them. They place no call, and extend no green in a
  * dilemma zone. On a lane without an advance loop, they also set the rate at which a detected queue
  * is assumed to grow, up to its limit (`stop-line-queues.ts`). Maximum greens, long waits and the
  * waiting limit depend only on the node's own sensors and clock, and rank above the planner. A false
  * forecast can therefore delay a detected vehicle no longer than real traffic could. Without
  * forecasts, the planner uses the detected vehicles and the measured flows.
+ *
+ * The planner also places the ambers of fast roads in announced gaps (`dilemma-exposure.ts`). A false
+ * gap can therefore put more drivers into the dilemma zone, but shortens no amber.
  *
  * Rejected alternatives: looking further ahead without main-street priority, which added delay and
  * saved hardly any stops; and ignoring forecasts once a vehicle has waited a minute, which lost much
