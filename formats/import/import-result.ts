@@ -11,7 +11,7 @@ import { markUnreviewed } from '../../protocol/district/review-mark.ts';
 import { formatLines } from '../../protocol/list-text.ts';
 import { unreadableFileError } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { TextFileError } from '../../runtime/files/text-stream.ts';
+import { TextFileError } from '../../runtime/files/text-file-error.ts';
 import {
   type DetectorLength,
   type ImportedDistrict,

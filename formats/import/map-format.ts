@@ -1,7 +1,8 @@
 /** Recognises an OpenStreetMap file by its content, before another reader takes it for a damaged one. */
 import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
-import { readFirstChunk, streamBytes, TextFileError } from '../../runtime/files/text-stream.ts';
+import { TextFileError } from '../../runtime/files/text-file-error.ts';
+import { readFirstChunk, streamBytes } from '../../runtime/files/text-stream.ts';
 import { quoteForShell } from '../../runtime/io/child-processes.ts';
 
 const XML_START = /^\s*(<\?xml[^>]*>\s*)?(<!--[\s\S]*?-->\s*)*<osm[\s>]/;

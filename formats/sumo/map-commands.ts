@@ -1,6 +1,6 @@
 /** Names the commands that turn an OpenStreetMap file into a SUMO scenario, ready to be pasted. */
 import { suggestCommand } from '../../protocol/suggested-command.ts';
-import { TextFileError } from '../../runtime/files/text-stream.ts';
+import { TextFileError } from '../../runtime/files/text-file-error.ts';
 import { isStreetMap, plainStemOf, quotePath } from '../import/map-format.ts';
 import { decideSide } from './driving-side.ts';
 import { SumoError } from './io/error.ts';

@@ -5,7 +5,8 @@
 
 import { existsSync } from 'node:fs';
 import { JSON_BYTES_MAX } from '../../protocol/district/file-limits.ts';
-import { TextFileError } from '../../runtime/files/text-stream.ts';
+import { TextFileError } from '../../runtime/files/text-file-error.ts';
+import { assertRereadable } from '../../runtime/files/text-stream.ts';
 import { FLEET_MARKERS, Fleet } from './fleet.ts';
 import { isEnabled, optionOf, readSumoConfig, type SumoConfig } from './io/config.ts';
 import { DEVICE_MARKERS, isDeviceParameter } from './io/device-parameters.ts';
@@ -180,6 +181,7 @@ export const isConfiguration = async (file: string): Promise<boolean> => {
 
 /** Returns the name of a file's root element. */
 const readRootElement = async (file: string): Promise<string | undefined> => {
+  await assertRereadable(file);
   let root: string | undefined;
   const reader = createXmlReader({
     open: (name) => {

@@ -2,20 +2,24 @@
 import { closeSync, fstatSync, openSync, readFileSync, readSync } from 'node:fs';
 import { MEGABYTE, SMALL_FILE_BYTES_MAX } from '../../protocol/district/file-limits.ts';
 import { OperatorError } from './operator-error.ts';
+import { CHUNK_BYTES, isPipe, PipeCopy } from './pipe-copy.ts';
 import { describeCause } from './system-errors.ts';
 
 /** Returns the contents of an open file, or undefined if it is larger than `bytesMax`. */
 export const readDescriptorUpTo = (fd: number, bytesMax: number): Buffer | undefined => {
   const stats = fstatSync(fd);
-  if (stats.isFile()) return stats.size > bytesMax ? undefined : readFileSync(fd);
-  // The system provides only the pages that are written to.
-  const buffer = Buffer.allocUnsafeSlow(bytesMax + 1);
-  for (let length = 0; length <= bytesMax;) {
-    const count = readSync(fd, buffer, length, buffer.length - length, null);
-    if (count === 0) return buffer.subarray(0, length);
-    length += count;
+  if (!isPipe(stats)) return stats.size > bytesMax ? undefined : readFileSync(fd);
+  const copy = new PipeCopy();
+  const chunk = new Uint8Array(CHUNK_BYTES);
+  try {
+    for (let count = readSync(fd, chunk); count > 0; count = readSync(fd, chunk)) {
+      if (copy.byteLength + count > bytesMax) return undefined;
+      copy.append(chunk.subarray(0, count));
+    }
+    return Buffer.from(copy.slice(0).buffer);
+  } finally {
+    copy.close();
   }
-  return undefined;
 };
 
 /** Like `readDescriptorUpTo`, for a path. Throws file system errors. */

@@ -2,7 +2,6 @@
 
 import { ROW_LENGTH_MAX } from '../../formats/csv/records.ts';
 import { UNSORTED_EVENTS_MAX } from '../../formats/event-log/files/event-sorter.ts';
-import { PIPE_MEGABYTES_MAX } from '../../formats/event-log/files/pipe-source.ts';
 import * as detectors from '../../formats/event-log/formats/detector-table.ts';
 import * as econolite from '../../formats/event-log/formats/econolite-log.ts';
 import { DEVICES_MAX } from '../../formats/event-log/formats/event-table.ts';
@@ -27,6 +26,7 @@ import {
   MEGABYTE,
   SMALL_FILE_BYTES_MAX,
 } from '../../protocol/district/file-limits.ts';
+import { PIPE_BYTES_MAX } from '../../runtime/files/pipe-copy.ts';
 import { EXPANSION_MAX, FREE_EXPANSION_BYTES } from '../../runtime/files/text-stream.ts';
 
 /** A limit that is omitted does not exist, or follows from the size. */
@@ -108,12 +108,12 @@ const ROWS: readonly Row[] = [
     counts: [formatCount(UTDF_LINES_MAX, 'lines')],
   },
   {
-    file: 'SUMO, OpenStreetMap or Synchro file in gzip',
+    file: 'Any file in gzip',
     size: `${EXPANSION_MAX} times its compressed size, but at least ${formatBytes(FREE_EXPANSION_BYTES)}`,
   },
+  { file: 'Any input from a pipe or a device', size: formatBytes(PIPE_BYTES_MAX) },
   {
     file: 'Any event log',
-    size: `${formatMegabytes(PIPE_MEGABYTES_MAX)} from a pipe`,
     counts: [
       formatCount(DEVICES_MAX, 'devices'),
       formatCount(UNSORTED_EVENTS_MAX, 'events if not sorted by time'),

@@ -1,4 +1,5 @@
 /** Reads a detector configuration file, and reports the detectors that yield no results. */
+import { MEGABYTE } from '../../../protocol/district/file-limits.ts';
 import { type Detector, PURPOSES } from '../detectors.ts';
 import { quote } from '../formats/cells.ts';
 import {
@@ -16,9 +17,9 @@ import type { EventLogOptions } from './read-event-logs.ts';
 
 type Logs = ReadonlyMap<string, DeviceContent>;
 
-/** Reads the detectors in the file at `path`. Throws `LogError` and file system errors. */
+/** Reads the detectors in the file at `path`. Throws `LogError`, `TextFileError` and file system errors. */
 export const readDetectors = async (path: string): Promise<Detector[]> => {
-  const open = await createLogOpener(path, DETECTOR_TABLE_MEGABYTES_MAX);
+  const open = await createLogOpener(path, DETECTOR_TABLE_MEGABYTES_MAX * MEGABYTE);
   return parseDetectors(await open(() => {}));
 };
 
@@ -37,7 +38,7 @@ export const openDetectorFile = async (
   const phrases = new Set<string>();
   const reporter = { note, describe: (phrase: string) => void phrases.add(phrase) };
   const table = await withReadErrors(path, async () => {
-    const open = await createLogOpener(path, DETECTOR_TABLE_MEGABYTES_MAX);
+    const open = await createLogOpener(path, DETECTOR_TABLE_MEGABYTES_MAX * MEGABYTE);
     return readDetectorTable(await open(note), reporter);
   });
   const select = async (logs: Logs) => {

@@ -2,16 +2,16 @@
 
 import { open, stat } from 'node:fs/promises';
 import { basename, dirname, resolve } from 'node:path';
-import { pipeline } from 'node:stream';
-import { constants, createUnzip, unzipSync } from 'node:zlib';
+import { constants, unzipSync } from 'node:zlib';
 import { detectCompression } from '../../../protocol/compression.ts';
+import { isPipe } from '../../../runtime/files/pipe-copy.ts';
+import { assertExpansion, copyPipe, unzip } from '../../../runtime/files/text-stream.ts';
 import {
   createMemorySource,
   DECOMPRESSED_MEGABYTES_MAX,
   type LogSource,
 } from '../formats/log-source.ts';
 import { LogError } from '../log-error.ts';
-import { PIPE_MEGABYTES_MAX, readPipe } from './pipe-source.ts';
 
 /**
  * A compressed log up to this size is decompressed in memory, and a larger one while it is read. A
@@ -29,17 +29,13 @@ export type LogOpener = (note: Note) => Promise<LogSource>;
 
 /**
  * Returns a function that opens the log at `path`. Both this call and each call of the returned
- * function may throw `LogError` or a file system error.
+ * function may throw `LogError`, `TextFileError` or a file system error.
  */
-export const createLogOpener = async (
-  path: string,
-  pipeMegabytesMax = PIPE_MEGABYTES_MAX,
-): Promise<LogOpener> => {
+export const createLogOpener = async (path: string, pipeBytesMax?: number): Promise<LogOpener> => {
   const stats = await stat(path);
-  const source =
-    stats.isFile() || stats.isDirectory()
-      ? createFileSource(path, stats.size)
-      : await readPipe(path, pipeMegabytesMax);
+  const source = isPipe(stats)
+    ? await createPipeSource(path, pipeBytesMax)
+    : createFileSource(path, stats.size);
   return async (note) => ({ ...(await decompress(source, note)), codecs });
 };
 
@@ -47,18 +43,18 @@ const decompress = async (source: LogSource, note: Note): Promise<LogSource> => 
   if (!detectCompression(new Uint8Array(await source.slice(0, 2)))) return source;
   if (source.byteLength > IN_MEMORY_BYTES_MAX) return createUnzipSource(source, note);
   const bytes = await source.slice(0);
-  const unzip = (finishFlush: number) =>
-    createMemorySource(
-      source.name,
-      unzipSync(bytes, { maxOutputLength: IN_MEMORY_BYTES_MAX, finishFlush }),
-    );
+  const unzipAll = (finishFlush: number) => {
+    const content = unzipSync(bytes, { maxOutputLength: IN_MEMORY_BYTES_MAX, finishFlush });
+    assertExpansion(content.length, bytes.byteLength);
+    return createMemorySource(source.name, content);
+  };
   try {
-    return unzip(constants.Z_FINISH);
+    return unzipAll(constants.Z_FINISH);
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code === 'ERR_BUFFER_TOO_LARGE') return createUnzipSource(source, note);
     reportUnzipError(source, error, note);
-    return unzip(constants.Z_SYNC_FLUSH);
+    return unzipAll(constants.Z_SYNC_FLUSH);
   }
 };
 
@@ -75,8 +71,7 @@ const reportUnzipError = ({ name }: LogSource, error: unknown, note: Note): void
 const createUnzipSource = (source: LogSource, note: Note): LogSource => {
   async function* stream(): AsyncGenerator<Uint8Array> {
     try {
-      // The callback can ignore errors, because they are also thrown when the output is read.
-      yield* pipeline(source.stream(), createUnzip({ chunkSize: 64 * 1024 }), () => {});
+      yield* unzip(source.stream());
     } catch (error) {
       reportUnzipError(source, error, note);
     }
@@ -89,6 +84,16 @@ const createUnzipSource = (source: LogSource, note: Note): LogSource => {
 };
 
 const codecs = async () => (await import('hyparquet-compressors')).compressors;
+
+const createPipeSource = async (name: string, bytesMax?: number): Promise<LogSource> => {
+  const copy = await copyPipe(name, bytesMax);
+  return {
+    name,
+    byteLength: copy.byteLength,
+    slice: async (start, end) => copy.slice(start, end).buffer,
+    stream: () => copy.stream(),
+  };
+};
 
 const createFileSource = (name: string, byteLength: number): LogSource => ({
   name,

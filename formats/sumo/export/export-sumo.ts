@@ -4,7 +4,7 @@
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { unreadableFileError } from '../../../runtime/files/district-file.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
-import { TextFileError } from '../../../runtime/files/text-stream.ts';
+import { TextFileError } from '../../../runtime/files/text-file-error.ts';
 import { readActuatedControllers } from '../../synchro/utdf/actuation.ts';
 import { SynchroError } from '../../synchro/utdf/tables.ts';
 import { readUtdfText } from '../../synchro/utdf/utdf-text.ts';

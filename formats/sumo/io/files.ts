@@ -4,7 +4,8 @@
  * declaration.
  */
 import { stat } from 'node:fs/promises';
-import { streamBytes, streamText, TextFileError } from '../../../runtime/files/text-stream.ts';
+import { TextFileError } from '../../../runtime/files/text-file-error.ts';
+import { streamBytes, streamText } from '../../../runtime/files/text-stream.ts';
 import { SumoError } from './error.ts';
 
 /** Maximum size of a configuration file, which only lists a few files and options. */
