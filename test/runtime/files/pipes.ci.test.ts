@@ -5,7 +5,8 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { text } from 'node:stream/consumers';
+import { Readable } from 'node:stream';
+import { buffer, text } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { openDetectorFile } from '../../../formats/event-log/files/detector-file.ts';
@@ -48,7 +49,7 @@ const createPipe = (content: string | Uint8Array, times = 1) => {
 const fill = (item: string) => item.repeat(MEGABYTE / item.length);
 
 const readLog = (path: string, onWarning?: (message: string) => void) =>
-  Array.fromAsync(readEventLogs([path], { onWarning }));
+  Readable.from(readEventLogs([path], { onWarning })).toArray();
 
 /** Each reader parses nothing before it has the whole pipe, so the first chunk stands for all. */
 const READERS = {
@@ -116,7 +117,7 @@ describe('pipes', { tags: 'posix' }, () => {
     const source = await open(() => {});
     expect(Buffer.from(await source.slice(content.length - 9))).toEqual(content.subarray(-9));
     for (let pass = 0; pass < 2; pass += 1)
-      expect(Buffer.concat(await Array.fromAsync(source.stream())).equals(content)).toBe(true);
+      expect((await buffer(source.stream())).equals(content)).toBe(true);
   });
 
   test('a JSON file that is copied to disk is read whole', () => {
