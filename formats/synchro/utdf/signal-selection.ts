@@ -66,10 +66,13 @@ const selectStreet = (tables: Tables, controllers: readonly SignalNodes[], stree
   if (found.length > 0) return found;
   const names = [...new Set(controllers.flatMap(namesOf))].sort();
   const similar = names.filter((name) => normaliseStreet(name).includes(wanted.slice(0, 3)));
+  const listed = formatList(similar.length > 0 ? similar : names);
+  // The warning about a guessed code page is not printed after an error.
+  const doubt = /[^ -~]/.test(listed) ? '; if a name is misspelt, save the file as UTF-8' : '';
   const remedy =
     names.length === 0
       ? 'the file has no street names, so use --signals'
-      : `the file has ${formatList(similar.length > 0 ? similar : names)}`;
+      : `the file has ${listed}${doubt}`;
   throw new SynchroError(`no signal is on a street named “${street}”; ${remedy}`);
 };
 

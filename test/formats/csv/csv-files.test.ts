@@ -52,6 +52,19 @@ test.each([
   expect(warnings.map(({ message }) => message)).toEqual([expect.stringContaining(warning)]);
 });
 
+test.each([
+  ['Marszałkowska', 'windows-1250', 'Marsza³kowska'],
+  ['Rivière', 'macintosh', 'Rivi\x8fre'],
+])('%s in %s is misread, but written back unchanged', async (name, encoding, misread) => {
+  const file = join(folder, 'names.csv');
+  const bytes = iconv.encode(EXAMPLE.replaceAll('Alder Avenue', name), encoding);
+  writeFileSync(file, bytes);
+  expect(bytes.equals(await encodeLike(file, await decode(bytes)))).toBe(true);
+  await expect(importSynchro(file, { street: [name] })).rejects.toThrow(
+    `the file has ${misread}; if a name is misspelt, save the file as UTF-8`,
+  );
+});
+
 test('the names of all chunks decide the code page', async () => {
   const names = ['№ 1\n', 'Улица Ленина\n'];
   expect(await decode(...names.map((name) => iconv.encode(name, 'cp1251')))).toBe(names.join(''));
