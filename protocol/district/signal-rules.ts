@@ -148,17 +148,24 @@ export const findCycleGreenTraps = (
   );
 };
 
+/** Returns the pairs for which the stage order or the green intervals contain a yellow trap. */
+export const findConfiguredTraps = (
+  pairs: readonly GroupPair[],
+  { stages, programs }: Pick<Intersection, 'stages' | 'programs'>,
+): GroupPair[] => {
+  const timetable = programs?.[0]?.timetable;
+  const configured = [
+    ...findStageTraps(pairs, stages),
+    ...(timetable ? findCycleGreenTraps(pairs, timetable) : []),
+  ];
+  return pairs.filter((pair) => configured.includes(pair));
+};
+
 /**
  * Returns the yellow traps that the configured sequence may keep. A file without `opposing` keeps
  * the traps that its stage order and its green intervals already contain.
  */
 export const acceptedTrapsOf = (intersection: Intersection): readonly GroupPair[] => {
   if (intersection.opposing) return intersection.yellowTraps ?? [];
-  const pairs = opposingPairsOf(intersection);
-  const timetable = intersection.programs?.[0]?.timetable;
-  const configured = [
-    ...findStageTraps(pairs, intersection.stages),
-    ...(timetable ? findCycleGreenTraps(pairs, timetable) : []),
-  ];
-  return pairs.filter((pair) => configured.includes(pair));
+  return findConfiguredTraps(opposingPairsOf(intersection), intersection);
 };

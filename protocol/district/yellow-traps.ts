@@ -13,6 +13,7 @@ import { resolvePlanStages } from './plan-windows.ts';
 import { greenGroupsOf } from './queries.ts';
 import {
   acceptedTrapsOf,
+  findConfiguredTraps,
   findCycleGreenTraps,
   findStageTraps,
   type GroupPair,
@@ -27,14 +28,13 @@ export const findUnacceptedTraps = (
   intersection: NumberedIntersection,
   plans: readonly Plan[],
 ): GroupPair[] => {
-  const { id, opposing, stages, programs } = intersection;
-  const timetable = programs?.[0]?.timetable;
+  const { id, opposing } = intersection;
   const planOrders = plans
     .flatMap((plan) => plan.intersections.filter((planned) => planned.id === id))
     .map((planned) => resolvePlanStages(intersection, planned) ?? []);
   const isConfiguredTrap = (pair: GroupPair) =>
-    [stages, ...planOrders].some((order) => findStageTraps([pair], order).length > 0) ||
-    (timetable !== undefined && findCycleGreenTraps([pair], timetable).length > 0);
+    findConfiguredTraps([pair], intersection).length > 0 ||
+    planOrders.some((order) => findStageTraps([pair], order).length > 0);
   const trapped = [
     ...(opposing ? [] : acceptedTrapsOf(intersection)),
     ...findUnknownPairs(intersection).filter((pair) => canTrap(intersection, pair)),

@@ -11,6 +11,7 @@ import {
   acceptedTrapsOf,
   adjacentPairsOf,
   DEFAULT_MIN_RED_S,
+  findConfiguredTraps,
   type GroupPair,
   hasPair,
   intergreenS,
@@ -96,11 +97,14 @@ export const timingTableOf = memoise((intersection: Intersection): TimingTable =
     return { ...buildTiming(group), permissive, longestMs: permissive.longestMs };
   });
   const crossings = new Set(timings.filter(({ isCrossing }) => isCrossing).map(({ id }) => id));
-  // The sequence and the plans of a file were made without the pairs that it lacks, and keep
-  // their traps. A stored plan therefore runs as it did under the release that made it.
+  // A pair that the file lacks keeps only a trap of the description's own sequence, which real
+  // lamps refuse. A plan can come from anywhere, so it never adds one.
   const derived = findUnstatedNearSidePairs(intersection);
   const opposing = [...opposingPairsOf(intersection), ...derived];
-  const accepted = [...acceptedTrapsOf(intersection), ...derived];
+  const accepted = [
+    ...acceptedTrapsOf(intersection),
+    ...findConfiguredTraps(derived, intersection),
+  ];
   return {
     groups: new Map(timings.map((timing) => [timing.id, timing])),
     conflicts,

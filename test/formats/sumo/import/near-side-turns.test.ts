@@ -4,6 +4,7 @@ import { createGreenTimes } from '../../../../machines/signals/intersection-mode
 import { transition } from '../../../../machines/signals/intersection-model/transition.ts';
 import { checkIntersection } from '../../../../protocol/district/check-intersection.ts';
 import type { Intersection, Stage } from '../../../../protocol/district/district.ts';
+import { findHazards, stopsSignals } from '../../../../protocol/district/hazards.ts';
 import { findTimingWarnings } from '../../../../protocol/district/timing-warnings.ts';
 import { importText } from '../read-fixture.ts';
 import { buildNetwork } from './network-sketch.ts';
@@ -110,6 +111,12 @@ describe.each([
     ]);
     expect(listEndsMs(earlier, false)).toEqual([0, 0]);
     expect(listEndsMs(earlier, true)).toEqual([0, 'continues']);
+  });
+
+  test('a plan cannot bring a trap that the sequence of such a file lacks', async () => {
+    const earlier = withoutPair((await importProgram(PROGRAMS.plain)).intersection);
+    expect(findHazards(earlier, {}).filter(stopsSignals)).toEqual([]);
+    expect(listEndsMs(earlier, true)).toEqual([0, 0]);
   });
 
   test('the warning names the generated stages that have the arrow beside the turn', async () => {
