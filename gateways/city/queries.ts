@@ -30,8 +30,8 @@ export const querySchema = Type.Object({
   /** Random request id, which prevents an earlier response from being replayed for this query. */
   id: tokenSchema,
   /**
-   * The name of the gateway that must respond. A district may have two gateways; a client's first
-   * query omits this field and reaches both.
+   * The name of the gateway that must respond. A district may have two gateways; a client's
+   * queries for discovery and revocations omit this field and reach both.
    */
   gateway: Type.Optional(tokenSchema),
   about: Type.Enum([

@@ -19,7 +19,7 @@ import {
   responseChecks,
 } from '../queries.ts';
 import { subjectsOf, toSubjectToken } from '../subjects.ts';
-import { NoResponseError, sendRequest } from './request-reply.ts';
+import { gatherResponses, NoResponseError, sendRequest } from './request-reply.ts';
 
 const QUERY_TIMEOUT_MS = 5_000;
 /** The gateway accepts a command for this long after it has issued the nonce. */
@@ -72,8 +72,8 @@ export class GatewayClient {
     const orders: GatewayQuery['orders'] = keyring?.isOperator ? 'signed' : 'unsigned';
     const query = { about: 'gateway' as const, ...(isForOrders && { orders }) };
     try {
-      const { gateway, objection, revocations } = await this.#query(query);
-      await this.#learnRevocations(gateway, revocations ?? []);
+      await this.#learnRevocations();
+      const { gateway, objection } = await this.#query(query);
       if (objection !== undefined) throw new OperatorError(objection);
       this.#gateway = gateway;
     } catch (error) {
@@ -118,14 +118,33 @@ export class GatewayClient {
   }
 
   /**
-   * A remote client takes no part in the district's exchange of records, so it learns from each
-   * gateway which other gateways are revoked.
+   * A remote client takes no part in the district's exchange of records, so it learns from the
+   * gateways which of them are revoked. It asks all, because the first to respond may be a revoked
+   * one that is cut off from its district, and does not know of its revocation.
    */
-  async #learnRevocations(gateway: string, ids: readonly string[]): Promise<void> {
-    const registry = this.#target.keyring?.registry;
-    const known = new Set(registry?.records.map(({ id }) => id));
-    if (registry?.root === undefined || ids.every((id) => known.has(id))) return;
-    registry.add((await this.#query({ about: 'revocations', gateway })).records);
+  async #learnRevocations(): Promise<void> {
+    const keys = this.#target.keyring;
+    if (keys?.registry.root === undefined) return;
+    const askAll = (about: 'gateway' | 'revocations') => {
+      const query = { about, id: randomUUID() };
+      return gatherResponses(this.#connection, query, {
+        subject: this.#subjects.ask,
+        limitMs: QUERY_TIMEOUT_MS,
+        keys,
+        // A revoked administrator can still sign revocations, so they count only from a valid sender.
+        requiresSignature: true,
+      });
+    };
+    const known = new Set(keys.registry.records.map(({ id }) => id));
+    let hasNews = false;
+    for await (const response of askAll('gateway')) {
+      if (responseChecks.gateway.isValid(response))
+        hasNews ||= (response.revocations ?? []).some((id) => !known.has(id));
+    }
+    if (!hasNews) return;
+    for await (const response of askAll('revocations')) {
+      if (responseChecks.revocations.isValid(response)) keys.registry.add(response.records);
+    }
   }
 
   #query<K extends GatewayQuery['about']>(query: Omit<GatewayQuery, 'id'> & { about: K }) {
@@ -141,8 +160,6 @@ export class GatewayClient {
       subject: isOrder ? this.#subjects.order : this.#subjects.ask,
       limitMs: isOrder ? ORDER_TIMEOUT_MS : QUERY_TIMEOUT_MS,
       keys: this.#target.keyring,
-      // A revoked administrator can still sign revocations, so they count only from a valid sender.
-      requiresSignature: kind === 'revocations',
     };
     const response = await sendRequest(
       this.#connection,

@@ -25,6 +25,8 @@ const RESPONSE_BYTES_MAX = 64_000_000;
  * answering, and must not displace a valid one.
  */
 const OTHER_GATEWAY_WAIT_MS = 2_000;
+/** How long to wait for a further gateway after each response to a request for all of them. */
+const GATHER_MS = 500;
 /** Header that indicates that another chunk follows. */
 const MORE_HEADER = 'Greenwave-More';
 
@@ -96,12 +98,46 @@ export const sendRequest = async (
   };
   const bytes = await Promise.race([receiveAuthentic(), abandoned])
     .catch((error: Error) => {
-      throw new NoResponseError(error.message, error instanceof errors.NoRespondersError);
+      throw toNoResponseError(error);
     })
     .finally(() => clearTimeout(timer));
   if (bytes) return decodeResponse(bytes);
-  throw new NoResponseError(problem ?? `no response within ${limitMs / 1000} s`);
+  throw new NoResponseError(problem ?? describeTimeout(limitMs));
 };
+
+/**
+ * Sends a request to all responders, and yields each valid response. Invalid ones are skipped, so
+ * that one responder cannot hide another. Throws `NoResponseError` if nobody responds.
+ */
+export async function* gatherResponses(
+  connection: NatsConnection,
+  request: { readonly id: string },
+  options: RequestOptions,
+): AsyncGenerator<unknown> {
+  const { subject, limitMs } = options;
+  let hasResponse = false;
+  try {
+    const responses = await connection.requestMany(subject, JSON.stringify(request), {
+      strategy: 'stall',
+      stall: GATHER_MS,
+      maxWait: limitMs,
+    });
+    for await (const { bytes, head } of joinChunks(responses)) {
+      hasResponse = true;
+      if (findProblem({ id: request.id, bytes }, head, options) !== undefined) continue;
+      const content = await decodeResponse(bytes).catch(() => undefined);
+      if (content !== undefined) yield content;
+    }
+  } catch (error) {
+    throw toNoResponseError(error as Error);
+  }
+  if (!hasResponse) throw new NoResponseError(describeTimeout(limitMs));
+}
+
+const toNoResponseError = (error: Error) =>
+  new NoResponseError(error.message, error instanceof errors.NoRespondersError);
+
+const describeTimeout = (limitMs: number): string => `no response within ${limitMs / 1000} s`;
 
 async function* joinChunks(messages: AsyncIterable<Msg>) {
   let chunks: Uint8Array[] = [];
