@@ -64,6 +64,26 @@ test.each(['win32', 'darwin'] as const)('on %s, real pins are refused', (platfor
   expect(() => createHardware(driver, quickCrossing(), () => {})).toThrow('need Linux');
 });
 
+test("on macOS, a store flushes the disk's cache before and after it confirms a write", async () => {
+  const directory = temporaryFolder();
+  const durableFile = '../cabinet/host/durable-file.ts';
+  const syncFile = vi.fn(async () => readNumber());
+  usePlatform('darwin');
+  vi.doMock(durableFile, () => ({ syncFile, syncDirectory: async () => {} }));
+  onTestFinished(() => void vi.doUnmock(durableFile));
+  vi.resetModules();
+  const { CONFIRMED_FILE, LastConfirmed, parseConfirmed } = await import(
+    '../runtime/store/last-confirmed.ts'
+  );
+  const readNumber = () => parseConfirmed(readFileSync(join(directory, CONFIRMED_FILE))).write;
+  const confirmed = await LastConfirmed.open(directory, parseConfirmed(Buffer.alloc(0)));
+  await confirmed.initialise(directory, 1);
+  syncFile.mockClear();
+  await confirmed.record(2);
+  await confirmed.close();
+  expect(syncFile.mock.settledResults.map(({ value }) => value)).toEqual([1, 2]);
+});
+
 test('multicast works with the wildcard binding of macOS and Windows', async () => {
   usePlatform('darwin');
   const { address: host, port } = ownDiscovery();

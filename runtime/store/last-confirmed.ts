@@ -23,10 +23,14 @@ const SLOT_BYTES = 4096;
 const SLOTS = [0, 1];
 
 /**
- * With `O_DSYNC`, a write is durable when it returns. On platforms without this flag, the file
- * is synced instead.
+ * On macOS, `O_DSYNC` and the `fsync` of LevelDB 1.20 leave data in the disk's cache. A sync by
+ * Node.js uses `F_FULLFSYNC`, which also persists all that was synced to that disk before (fcntl(2)).
  */
-const { O_CREAT, O_DSYNC = 0, O_WRONLY } = constants;
+const IS_MACOS = process.platform === 'darwin';
+
+const { O_CREAT, O_WRONLY } = constants;
+/** With this flag, a write is durable when it returns. Where it is 0, the file is synced instead. */
+const O_DSYNC = IS_MACOS ? 0 : (constants.O_DSYNC ?? 0);
 
 /** What the file holds. */
 export interface Confirmed {
@@ -86,6 +90,8 @@ export class LastConfirmed {
   async record(write: number): Promise<void> {
     const slot = this.#slot;
     const text = encodeRecord({ write, value: null }).padEnd(SLOT_BYTES);
+    // LevelDB's write must be durable before its number is, or a power cut would look like data loss.
+    if (IS_MACOS) await syncFile(this.#file);
     // A removal during the write is like one just after it, so the check need not wait for the disk.
     await Promise.all([this.#file.write(text, slot * SLOT_BYTES), this.#assertInPlace()]);
     if (O_DSYNC === 0) await syncFile(this.#file);
