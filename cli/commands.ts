@@ -133,7 +133,7 @@ export const commandGroups: Readonly<Record<string, readonly ListedCommand[]>> =
     },
     {
       name: 'order',
-      description: 'Override intersections with yellow flash, dark mode or manual control',
+      description: 'Override intersections with flash, dark mode or manual control',
       import: async () => (await import('./commands/order.ts')).orderCommand,
     },
     {

@@ -1,6 +1,7 @@
 /** `greenwave history`: lists the most recent operator commands and who gave them. */
 
 import { HISTORY_MAX } from '../../protocol/cluster/audit.ts';
+import { formatStoredText } from '../../protocol/cluster/order-text.ts';
 import { ClusterCommand } from '../options/cluster-command.ts';
 import { withDistrictAction } from '../options/district-action.ts';
 import { USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
@@ -33,10 +34,11 @@ const definition = new ClusterCommand('history')
 export const historyCommand = withDistrictAction(
   definition,
   async ({ district, read }, options: Options) => {
-    const { result: history, finish } = await read(
+    const { result, finish } = await read(
       (session) => (session.state().history ?? []).slice(-(options.last ?? HISTORY_MAX)),
       { needsHistory: true },
     );
+    const history = result.map((entry) => ({ ...entry, text: formatStoredText(entry.text) }));
     finish(0, { history }, formatHistory(history, district.timeZone));
   },
 );

@@ -1,5 +1,5 @@
 /**
- * `greenwave order`: sets, ends and lists operator overrides: yellow flash, dark mode, manual
+ * `greenwave order`: sets, ends and lists operator overrides: flash, dark mode, manual
  * control, fixed-time control, and forced sensors and inputs.
  */
 
@@ -105,24 +105,23 @@ export const orderCommand: ClusterCommand = new ClusterCommand('order')
     ],
     examples: [
       {
-        does: 'Set a3 to yellow flash during roadworks',
+        does: 'Set a3 to flash during roadworks',
         run: 'greenwave order a3 flash --for 2h',
-        prints:
-          'a3 yellow flash: committed as entry 45 after 12 ms, until …\na3: shown after 9.4 s',
+        prints: 'a3 flash: committed as entry 45 after 12 ms, until …\na3: shown after 9.4 s',
       },
       {
         does: 'List the active overrides',
         run: 'greenwave order',
-        prints: `┌──────────────┬──────────────┬…
-│ intersection │ order        │ until…
-├──────────────┼──────────────┼…
-│ a3           │ yellow flash │ …`,
+        prints: `┌──────────────┬───────┬…
+│ intersection │ order │ until…
+├──────────────┼───────┼…
+│ a3           │ flash │ …`,
       },
       {
         does: 'Return to normal control',
         run: 'greenwave order a3 normal',
         prints:
-          'a3 normal: committed as entry 46 after 12 ms\na3: ends yellow flash by …\na3: shown after 9.4 s',
+          'a3 normal: committed as entry 46 after 12 ms\na3: ends flash by …\na3: shown after 9.4 s',
       },
       {
         does: 'Advance a1 to the next stage under manual control, then return to normal',

@@ -96,7 +96,7 @@ export const simulateCommand: DocumentedCommand = new DocumentedCommand('simulat
   .option('--seed-peers', 'simulate a network without multicast, as with `node --peers`')
   .option(
     '--orders',
-    'also issue operator overrides (yellow flash, dark mode, manual control) and set clocks wrong',
+    'also issue operator overrides (flash, dark mode, manual control) and set clocks wrong',
   )
   .option(
     '--maintenance',

@@ -4,6 +4,7 @@ import type { CommandTraits, MemberFeature, SignatureRule } from './command-defi
 import { type Decoded, type DecodedKind, decodeCommand } from './decoded-command.ts';
 import { type Command, commandTable } from './log-commands.ts';
 import { findPermissionViolation, type OperatorLimits } from './operator-limits.ts';
+import { formatStoredText } from './order-text.ts';
 
 const TRAITS: { readonly [K in DecodedKind]: CommandTraits<Decoded<K>> } = {
   ...commandTable,
@@ -44,7 +45,11 @@ export const findLimitViolation = (
   return findPermissionViolation(limits, traitsOf(command).permission?.(command), written.kind);
 };
 
-export const formatLogCommand = (written: Command): string => {
+/** Formats a command for the history and the conflicts of the replicated state. */
+export const formatStoredCommand = (written: Command): string => {
   const command = decodeCommand(written);
   return traitsOf(command).text(command);
 };
+
+export const formatLogCommand = (written: Command): string =>
+  formatStoredText(formatStoredCommand(written));

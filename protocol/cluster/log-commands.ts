@@ -35,7 +35,7 @@ import {
 import {
   formatEndedOverride,
   formatOrderDuration,
-  formatOverride,
+  formatStoredOverride,
   formatTargets,
 } from './order-text.ts';
 import {
@@ -513,7 +513,7 @@ export const commandTable = {
       return { feature, targets: targetsOf(command) };
     },
     text: (command) =>
-      `${formatTargets(command)}: override set: ${formatOverride(command)}${formatOrderDuration(command)}`,
+      `${formatTargets(command)}: override set: ${formatStoredOverride(command)}${formatOrderDuration(command)}`,
   }),
   /** Ends operator overrides at an intersection: all of them, all of one kind, or a single one. */
   'order.end': defineCommand({

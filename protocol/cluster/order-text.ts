@@ -15,7 +15,7 @@ export const formatTargets = (command: Parameters<typeof targetsOf>[0]): string 
 export const formatOrderDuration = ({ forMs }: Pick<Order, 'forMs'>): string =>
   forMs === undefined ? '' : ` for ${formatTimeSpan(forMs)}`;
 
-/** Formats an operator override, such as `yellow flash` or `sensor e1 occupied`. */
+/** Formats an operator override, such as `flash` or `sensor e1 occupied`. */
 export const formatOverride = ({
   order,
   of = '',
@@ -24,7 +24,7 @@ export const formatOverride = ({
 }: Pick<Order, 'order' | 'of' | 'on' | 'value'>): string => {
   switch (order) {
     case 'flash':
-      return 'yellow flash';
+      return 'flash';
     case 'dark':
       return 'dark';
     case 'stage':
@@ -41,6 +41,20 @@ export const formatOverride = ({
   }
 };
 
+/**
+ * The name of a flash order in the replicated state, where all releases must write the same text.
+ * No message uses it, because the signal groups may flash red.
+ */
+const STORED_FLASH = 'yellow flash';
+
+/** Formats an operator override for the history and the conflicts of the replicated state. */
+export const formatStoredOverride: typeof formatOverride = (override) =>
+  override.order === 'flash' ? STORED_FLASH : formatOverride(override);
+
+/** Converts a text of the replicated state for a message. */
+export const formatStoredText = (text: string): string =>
+  text.replaceAll(STORED_FLASH, formatOverride({ order: 'flash' }));
+
 /** Returns a description of the operator overrides that are cancelled by an `order.end` command. */
 export const formatEndedOverride = ({
   order,
@@ -53,6 +67,6 @@ export const formatEndedOverride = ({
 }): string => {
   if (order && alsoEnds) return [order, ...alsoEnds].join(', ');
   if (order === undefined) return 'everything';
-  if (order === 'flash' || order === 'fixed') return formatOverride({ order });
+  if (order === 'flash' || order === 'fixed') return formatStoredOverride({ order });
   return of === undefined ? order : `${order} ${of}`;
 };

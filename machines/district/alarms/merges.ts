@@ -3,6 +3,7 @@
 import { ACCEPT_MERGE_COMMAND, HISTORY_COMMAND } from '../../../protocol/cluster/alarm-advice.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { MERGE_SUBJECT } from '../../../protocol/cluster/merge-record.ts';
+import { formatStoredText } from '../../../protocol/cluster/order-text.ts';
 import { suggestCommand } from '../../../protocol/suggested-command.ts';
 import { end, type NodeView, raise, type Watcher } from './watcher.ts';
 
@@ -24,7 +25,7 @@ const compareConflicts = ({ state }: { readonly state?: State }, _: NodeView, kn
       : raise('mergeConflict', {
           about: MERGE_SUBJECT,
           cause: 'conflictingValues',
-          reason: `${CONFLICT_REMEDY}. Conflicts: ${conflicts}`,
+          reason: `${CONFLICT_REMEDY}. Conflicts: ${formatStoredText(conflicts)}`,
         });
   return { state: { conflicts }, changes: [change] };
 };

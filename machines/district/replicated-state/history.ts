@@ -3,7 +3,7 @@
  * survive log compaction. No decision depends on the history.
  */
 import { HISTORY_MAX, readAudit } from '../../../protocol/cluster/audit.ts';
-import { formatLogCommand } from '../../../protocol/cluster/command-traits.ts';
+import { formatStoredCommand } from '../../../protocol/cluster/command-traits.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 
 /** Maximum length of the description of a command. */
@@ -15,7 +15,7 @@ const TEXT_CHARS_MAX = 300;
  */
 export const recordInHistory = (state: State, command: Command): State => {
   if (!('by' in command) || command.kind === 'priority.call') return state;
-  const text = formatLogCommand(command).slice(0, TEXT_CHARS_MAX);
+  const text = formatStoredCommand(command).slice(0, TEXT_CHARS_MAX);
   // Stored states and release 0.10.0 record this kind, and not the decoded one.
   const kind = 'acknowledges' in command ? 'alarm.acknowledge' : command.kind;
   const earlier = (state.history ?? []).slice(1 - HISTORY_MAX);

@@ -76,7 +76,7 @@ test.skipIf(!isAvailable)(
       return found.length >= 2 ? found : undefined;
     });
     expect(overrideEvents.map(({ text }) => text)).toEqual([
-      'x1: override set: yellow flash',
+      'x1: override set: flash',
       'x1: override ended: flash, dark, stage, fixed',
     ]);
     const all = await events();

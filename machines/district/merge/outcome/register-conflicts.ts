@@ -1,9 +1,9 @@
 /** Finds the registers about which an operator must decide after a merge, and describes them. */
 
 import { readAudit } from '../../../../protocol/cluster/audit.ts';
-import { formatLogCommand } from '../../../../protocol/cluster/command-traits.ts';
+import { formatStoredCommand } from '../../../../protocol/cluster/command-traits.ts';
 import { decodeCommand } from '../../../../protocol/cluster/decoded-command.ts';
-import { formatOverride } from '../../../../protocol/cluster/order-text.ts';
+import { formatStoredOverride } from '../../../../protocol/cluster/order-text.ts';
 import type { Target } from '../../../../protocol/cluster/registers.ts';
 import { digestOf } from '../../../../protocol/digest.ts';
 import { toDescription } from '../../commands/file-values.ts';
@@ -33,10 +33,10 @@ const describeValue = (value: Value): string => {
   const [kind, subject] = value.target;
   if (kind !== 'order') {
     const { user } = readAudit('by' in value.command && value.command.by);
-    return formatLogCommand(value.command) + (user === undefined ? '' : ` (by ${user})`);
+    return formatStoredCommand(value.command) + (user === undefined ? '' : ` (by ${user})`);
   }
   const order = hasEnded(value) ? undefined : toOrder(value);
-  return `${subject}: ${order ? formatOverride(order) : 'end of the override'}`;
+  return `${subject}: ${order ? formatStoredOverride(order) : 'end of the override'}`;
 };
 
 /** Returns the concurrent values of a register, the one that applies first. */

@@ -4,6 +4,23 @@ import { shippedDistrict } from '../../../../runtime/files/district-file.ts';
 import { FAULTS, fill, openScene, succeed } from './matrix.ts';
 import { VirtualDistrict } from './virtual-district.ts';
 
+test('no message says that a flash order is yellow', { tags: ['posix'] }, async () => {
+  const scene = await openScene();
+  for (const line of [
+    'order xK flash FILE',
+    'order FILE',
+    'history FILE',
+    'order xK normal FILE',
+  ]) {
+    const { text } = await succeed(scene, line);
+    expect(text).toContain('flash');
+    expect(text).not.toContain('yellow');
+  }
+  // A replica of 0.10.0 stores this text.
+  const { history = [] } = scene.town.state(scene.leader);
+  expect(history.map(({ text }) => text)).toContain(`x${scene.k}: override set: yellow flash`);
+});
+
 describe('a timed order', { tags: ['posix'] }, () => {
   test('suspends the dark order of another author, also when it is renewed', async () => {
     const scene = await openScene();
