@@ -203,7 +203,7 @@ export const retimeCommand: DocumentedCommand = new DocumentedCommand('retime')
       {
         does: 'Retime a scenario within ten minutes, and run the result with Greenwave’s nodes',
         run: `greenwave retime town.sumocfg
-greenwave drive town.sumocfg --district town-retimed/district.json --control fixed`,
+greenwave drive town.sumocfg --district town-retimed/district.json`,
         needs: 'SUMO',
       },
       {

@@ -24,14 +24,24 @@ import {
 } from '../../protocol/district/district.ts';
 import type { IntersectionPlan, Plan } from '../../protocol/district/plan.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { listFixedTimeLights } from '../drive/simulator/baseline-programs.ts';
 import type { ExistingLight } from './existing-lights.ts';
 import { isRetimed, RETIMED_ID } from './retimed-programs.ts';
-import type { Timing } from './timing.ts';
+import type { LightTiming, Timing } from './timing.ts';
+
+/**
+ * True if detectors time the greens of the resulting program, without a fixed cycle: an actuated
+ * program that is kept, or a free-running dual-ring controller.
+ */
+const staysActuated = (light: ExistingLight, timing: LightTiming | undefined): boolean =>
+  light.rules.control !== 'fixed' &&
+  (light.rings !== undefined || !isRetimed(light, timing)) &&
+  listFixedTimeLights({ programs: [light.program] }).length === 0;
 
 /**
  * Imports the district of the existing programs, whose intersections are in the order of the
  * lights. The stages of a dual-ring controller depend on its splits, which `timing` may replace.
- * The result runs on fixed times, so its greens cover the crossings on call that they can.
+ * The result may run on fixed times, so its greens cover the crossings on call that they can.
  */
 export const importExistingDistrict = (
   { file, roads }: Pick<SumoScenario, 'file' | 'roads'>,
@@ -39,10 +49,11 @@ export const importExistingDistrict = (
   timing: Timing = [],
 ): DistrictFile => {
   const replacements = new Map(
-    lights.map((light, k) => [
-      light.rings?.program,
-      light.toFixedTime(timing[k] ?? light.existing),
-    ]),
+    lights.map((light, k) => {
+      const one = timing[k] ?? light.existing;
+      const program = staysActuated(light, one) ? light.toSumo(one) : light.toFixedTime(one);
+      return [light.rings?.program, program];
+    }),
   );
   const programs = roads.programs.map((program) =>
     withCyclicCrossings(replacements.get(program) ?? program),
@@ -68,7 +79,8 @@ export const buildRetimedDistrict = (
   const timed = existing.intersections.map((intersection, k): Intersection => {
     const [light, one] = [lights[k], timing[k]];
     assert(light !== undefined, 'every imported intersection has a traffic light');
-    if (!isRetimed(light, one)) return { ...intersection, control: 'fixed' };
+    const control = staysActuated(light, one) ? 'actuated' : 'fixed';
+    if (!isRetimed(light, one)) return { ...intersection, control };
     const isWithinLimits = one.durationsS.every((durationS, phase) =>
       light.adjustable.includes(phase)
         ? durationS >= (light.minimumsS[phase] ?? 0)
@@ -82,10 +94,12 @@ export const buildRetimedDistrict = (
         `the timing for ${light.id} breaks a signal timing rule, so nothing was written: ${converted.problem}`,
       );
     }
+    // The import of a free-running controller already has its new maximum greens.
+    if (control === 'actuated') return { ...intersection, control };
     return {
       ...intersection,
       ...(!light.rings && { intergreensS: light.rules.intergreensS ?? {} }),
-      control: 'fixed',
+      control,
       programs: [{ ...converted.program, id: RETIMED_ID }],
     };
   });

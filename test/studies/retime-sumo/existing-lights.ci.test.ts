@@ -199,6 +199,57 @@ describe('outputs', () => {
     ]);
   });
 
+  const actuate = (xml: string) =>
+    xml.replace('"static"', '"actuated"').replace('duration="30"', '$& minDur="8" maxDur="45"');
+  const toNema = (isCoordinated: boolean) => (xml: string) => {
+    const params = Object.entries({
+      ring1: '2,4',
+      ring2: '2,4',
+      barrierPhases: '4,4',
+      barrier2Phases: '2,2',
+      'coordinate-mode': isCoordinated,
+      'total-cycle-length': 60,
+    }).map(([key, value]) => `<param key="${key}" value="${value}"/>`);
+    const phases = [
+      '<phase name="2" state="GrG" duration="30" minDur="8" maxDur="30" yellow="3" red="2"/>',
+      '<phase name="4" state="rGr" duration="20" minDur="8" maxDur="20" yellow="3" red="2"/>',
+    ];
+    return xml
+      .replace('"static"', '"NEMA"')
+      .replace(/<phase .*(?=<\/tlLogic>)/, [...params, ...phases].join(''));
+  };
+
+  test.each([
+    ['a fixed-time program that is kept', undefined, false, 'fixed', {}],
+    ['an actuated program that is kept', actuate, false, 'actuated', { minGreenS: 8 }],
+    ['an actuated program that is replaced', actuate, true, 'fixed', {}],
+    [
+      'a free NEMA program that is kept',
+      toNema(false),
+      false,
+      'actuated',
+      { minGreenS: 8, maxGreenS: 30 },
+    ],
+    [
+      'a free NEMA program that is retimed',
+      toNema(false),
+      true,
+      'actuated',
+      { minGreenS: 8, maxGreenS: 35 },
+    ],
+    ['a coordinated NEMA program', toNema(true), true, 'fixed', {}],
+  ])('the district runs %s like SUMO', async (_, edit, isRetimed, control, times) => {
+    const { roads, light } = await read(PLAIN, edit);
+    const durationsS = light.existing.durationsS.map((s, k) =>
+      k === light.adjustable[0] ? s + 5 : s,
+    );
+    const timing = [isRetimed ? { durationsS, offsetS: 0 } : light.existing];
+    const existing = importExistingDistrict({ file: 'town.sumocfg', roads }, [light], timing);
+    const [intersection] = buildRetimedDistrict(existing, [light], timing).intersections;
+    expect(intersection?.control).toBe(control);
+    expect(intersection?.groups[0]).toMatchObject(times);
+  });
+
   test.each([
     ['minimum green', [3, 4, 2, 20, 3, 2]],
     ['amber', [30, 3, 3, 20, 3, 2]],
