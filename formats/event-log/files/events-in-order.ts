@@ -13,8 +13,8 @@ import { RepeatedHourSorter } from './repeated-hour.ts';
 const SLICE_MS = 60_000;
 
 /**
- * Yields batches of one minute of events, sorted by time, code and parameter. The second
- * occurrence of a repeated hour follows the first, in one batch. After the last batch, it reports the
+ * Yields batches of one minute of events, sorted by time, code and parameter. An hour that may
+ * be repeated comes in one batch, the second occurrence after the first. After the last batch, it reports the
  * events that it left out.
  */
 export async function* mergeLogs(

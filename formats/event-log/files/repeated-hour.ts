@@ -3,20 +3,49 @@
  * are sorted by local time, which would interleave them into greens that never happened.
  *
  * The second occurrence is recognised by its UTC offset or, in a log without offsets, by the clock
- * stepping back in such an hour. A log that is sorted by local time has neither, and causes a warning.
+ * stepping back in such an hour. A log that is sorted by local time has neither. Its hour is left out
+ * if the greens show that it is merged. Otherwise it causes a warning, because the time zone is unknown.
  */
 import { appendTo } from '../../../protocol/collections.ts';
+import { GREEN, YELLOW } from '../event-codes.ts';
 import { HOUR_MS, hourOf, type LogEvent } from '../log-event.ts';
 import { formatDistinct, formatTime } from '../message-text.ts';
 import type { DeviceSummary, StepBack } from './log-summary.ts';
 
 const SHIFT_MINUTES = 60;
 
-/** True from 1:00 to 2:00 on the first Sunday of November, the hour that North America repeats. */
-const isRepeatedInNorthAmerica = (at: number): boolean => {
+/** The Sundays on which clocks go back, by month (from 0) and day, and the local hours that repeat. */
+const CLOCK_CHANGES = [
+  { region: 'North America', month: 10, firstDay: 1, hours: [1] },
+  { region: 'Europe', month: 9, firstDay: 25, hours: [1, 2, 3] },
+  { region: 'Australasia', month: 3, firstDay: 1, hours: [2] },
+];
+
+const isRepeatedSomewhere = (at: number): boolean => {
   const date = new Date(at);
-  const isFirstSunday = date.getUTCDay() === 0 && date.getUTCDate() <= 7;
-  return isFirstSunday && date.getUTCMonth() === 10 && date.getUTCHours() === 1;
+  const day = date.getUTCDate();
+  return (
+    date.getUTCDay() === 0 &&
+    CLOCK_CHANGES.some(
+      ({ month, firstDay, hours }) =>
+        month === date.getUTCMonth() &&
+        day >= firstDay &&
+        day < firstDay + 7 &&
+        hours.includes(date.getUTCHours()),
+    )
+  );
+};
+
+/** True if a phase begins two greens and only then a yellow, which one controller cannot do. */
+const hasInterleavedGreens = (events: readonly LogEvent[]): boolean => {
+  const greens = new Map<number, Set<number>>();
+  return events.some(({ at, code, parameter: phase }) => {
+    if (code === GREEN) greens.set(phase, (greens.get(phase) ?? new Set<number>()).add(at));
+    if (code !== YELLOW) return false;
+    const count = greens.get(phase)?.size ?? 0;
+    greens.delete(phase);
+    return count > 1;
+  });
 };
 
 /** Clocks go back on a Sunday night: in October or November, or in April in Australasia. */
@@ -67,9 +96,14 @@ export class RepeatedHourSorter {
   readonly #firstOffsets = new Map<string, number>();
   #hour = Number.NaN;
   #mayRepeat = false;
+  /** The other events of an hour that may have been repeated, until it is known which are merged. */
+  readonly #unchecked: LogEvent[] = [];
+  /** The second occurrence of the current hour. */
   readonly #held: LogEvent[] = [];
   /** The devices with events without a UTC offset, by an hour that may have been repeated. */
   readonly #ambiguous = new Map<number, string[]>();
+  /** The devices whose events were left out, by hour. */
+  readonly #merged = new Map<number, string[]>();
 
   /** @param logs The devices of each log. */
   constructor(logs: readonly ReadonlyMap<string, DeviceSummary>[]) {
@@ -85,33 +119,45 @@ export class RepeatedHourSorter {
       if (!(event.at < this.#hour + HOUR_MS)) {
         for (const held of this.release()) due.push(held);
         this.#hour = hourOf(event.at);
-        this.#mayRepeat = isRepeatedInNorthAmerica(event.at);
+        this.#mayRepeat = isRepeatedSomewhere(event.at);
         this.#firstOffsets.clear();
       }
       const { device, offsetMinutes } = event;
-      if (offsetMinutes === undefined) {
-        if (this.#mayRepeat && !this.#ambiguous.get(this.#hour)?.includes(device)) {
-          appendTo(this.#ambiguous, this.#hour, device);
-        }
-        due.push(event);
-      } else if (offsetMinutes === this.#firstOffsetOf(device) - SHIFT_MINUTES) {
+      if (
+        offsetMinutes !== undefined &&
+        offsetMinutes === this.#firstOffsetOf(device) - SHIFT_MINUTES
+      ) {
         this.#held.push({ ...event, isRepeated: true });
-      } else due.push(event);
+      } else (this.#mayRepeat ? this.#unchecked : due).push(event);
     }
     return due;
   }
 
-  /** Returns the second occurrence of the current hour. Must be called after the last event. */
+  /** Returns the events of the current hour that were held back. Must be called after the last event. */
   release(): LogEvent[] {
-    return this.#held.splice(0);
+    const events = this.#unchecked.splice(0);
+    const local = events.filter(({ offsetMinutes }) => offsetMinutes === undefined);
+    for (const [device, own] of Map.groupBy(local, ({ device }) => device)) {
+      appendTo(hasInterleavedGreens(own) ? this.#merged : this.#ambiguous, this.#hour, device);
+    }
+    const merged = new Set(this.#merged.get(this.#hour));
+    return events
+      .filter(({ device, offsetMinutes }) => offsetMinutes !== undefined || !merged.has(device))
+      .concat(this.#held.splice(0));
   }
 
   listWarnings(): string[] {
-    return [...this.#ambiguous].map(
+    const merged = [...this.#merged].map(
+      ([hour, devices]) =>
+        `${formatDistinct(devices)}: the hour from ${formatTime(hour)} is left out, because it merges ` +
+        'two hours at the end of daylight saving time; export the log with UTC offsets',
+    );
+    const ambiguous = [...this.#ambiguous].map(
       ([hour, devices]) =>
         `${formatDistinct(devices)}: if daylight saving time ended in the hour from ${formatTime(hour)}, ` +
         'its two occurrences are merged and its results are wrong; export the log with UTC offsets',
     );
+    return [...merged, ...ambiguous];
   }
 
   #firstOffsetOf(device: string): number {

@@ -45,6 +45,35 @@ test('a log that is sorted by local time and has no offsets causes a warning', a
   });
 });
 
+/** Two greens of phase 2, each of 20 s. Those that begin 10 s apart cannot be of one occurrence. */
+const listGreens = (hour: string, apartS: number) =>
+  [0, apartS].flatMap((s) => [`${hour}:30:${10 + s}.5,1,2`, `${hour}:30:${30 + s}.5,8,2`]).sort();
+
+test.each([
+  ['North America', '2025-11-02', '01'],
+  ['Britain', '2025-10-26', '01'],
+  ['Central Europe', '2025-10-26', '02'],
+  ['Australia', '2026-04-05', '02'],
+])('the hour is left out if its greens show that it is merged, in %s', async (_, day, hour) => {
+  const around = (rows: string[]) => toLog(['00:50:00.5,82,1', ...rows, '05:10:00.5,82,6'], day);
+  expect(await read({ log: around(listGreens(hour, 10)) })).toEqual({
+    kept: [1, 6],
+    notes: [expect.stringContaining('is left out')],
+  });
+  expect(await read({ log: around(listGreens(hour, 25)) })).toEqual({
+    kept: [1, 2, 2, 2, 2, 6],
+    notes: [expect.stringContaining('if daylight saving time ended')],
+  });
+});
+
+test('the merged hour of one controller does not affect another', async () => {
+  const files = { 1: listGreens('01', 10), 2: listGreens('01', 25) };
+  const rows = Object.entries(files).flatMap(([id, own]) => own.map((row) => `${row},${id}`));
+  const log = toLog(rows.sort()).replace('Param', 'Param,DeviceId');
+  const { events } = await writeAndReadLogs({ log });
+  expect(events.map(({ device }) => device)).toEqual(['2', '2', '2', '2']);
+});
+
 test('a step back on another day means that the log is unsorted', async () => {
   const log = toLog(LOCAL_ROWS, '2025-11-04');
   expect(await read({ log })).toEqual({ kept: [1, 2, 4, 3, 5, 6], notes: [] });
