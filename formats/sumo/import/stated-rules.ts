@@ -24,6 +24,8 @@ import type { GroupedLight, Pair } from './signal-groups.ts';
 
 const LEADING_INTERVAL_S_MAX = 30;
 const MAX_WAIT_S_MAX = 3600;
+/** Control by sensors needs time to decide, and serves a call shortly before the waiting limit. */
+const MAX_WAIT_MARGIN = 0.05;
 
 /** Returns the pairs of `yields` in which a far-side turn crosses oncoming through traffic. */
 export const findOpposingPairs = ({ light, groups, pairs }: GroupedLight): Pair[] => {
@@ -71,13 +73,14 @@ export const withStatedRules = (
     };
   });
 
-/** Returns a waiting limit if a signal group waits longer than the default limit in the program. */
+/** Returns a waiting limit if the program's longest wait and a margin exceed the default limit. */
 export const findMaxWait = (
   groups: readonly Group[],
   timetable: CycleGreens,
 ): Pick<Intersection, 'maxWaitS'> => {
   const waitsS = groups.flatMap((group) => listWaitsS(group, timetable).map(({ waitS }) => waitS));
-  const maxWaitS = Math.min(Math.ceil(Math.max(0, ...waitsS)), MAX_WAIT_S_MAX);
+  const neededS = roundToMs(Math.max(0, ...waitsS) * (1 + MAX_WAIT_MARGIN));
+  const maxWaitS = Math.min(Math.ceil(neededS), MAX_WAIT_S_MAX);
   return maxWaitS > DEFAULT_MAX_WAIT_S ? { maxWaitS } : {};
 };
 

@@ -2,6 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import type { ImportOptions } from '../../../../formats/sumo/import/import-network.ts';
 import { readSumoNetwork } from '../../../../formats/sumo/network/sumo-network.ts';
+import { minimumCycleOf } from '../../../../machines/signals/signal-control/stages/minimum-cycle.ts';
 import { checkDistrict } from '../../../../protocol/district/check-district.ts';
 import { CONTROLS, type Intersection } from '../../../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../../../protocol/district/queries.ts';
@@ -305,8 +306,19 @@ describe('stated rules', () => {
   test('the waiting limit is raised only if the program needs it', async () => {
     expect((await importSketch({ ...CROSSROADS, program })).maxWaitS).toBeUndefined();
     const long = program.replace('20', '200');
-    expect((await importSketch({ ...CROSSROADS, program: long })).maxWaitS).toBe(206);
+    expect((await importSketch({ ...CROSSROADS, program: long })).maxWaitS).toBe(217);
   });
+
+  test.each([174, 200])(
+    'the waiting limit can be kept behind a minimum green of %i s',
+    async (s) => {
+      const xml = buildNetwork({ ...CROSSROADS, program: program.replace('20', `${s}`) })
+        .replace('"static"', '"actuated"')
+        .replace(`duration="${s}"`, `$& minDur="${s}" maxDur="${s}"`);
+      const light = await importXml(xml);
+      expect(minimumCycleOf(light).waitMs).toBeLessThan((light.maxWaitS ?? 180) * 1000 - 500);
+    },
+  );
 
   test.each([
     ['with the turn', '20 gggGr, 15 gggrr, 3 yyyrr, 9 rrrrr', 0],
