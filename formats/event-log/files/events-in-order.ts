@@ -14,8 +14,8 @@ const SLICE_MS = 60_000;
 
 /**
  * Yields batches of one minute of events, sorted by time, code and parameter. An hour that may
- * be repeated comes in one batch, the second occurrence after the first. After the last batch, it reports the
- * events that it left out.
+ * be repeated comes in one batch, the second occurrence after the first. After the last batch, it
+ * reports the events that it left out.
  */
 export async function* mergeLogs(
   logs: readonly Pick<ScannedLog, 'from' | 'events' | 'devices'>[],

@@ -3,8 +3,9 @@
  * are sorted by local time, which would interleave them into greens that never happened.
  *
  * The second occurrence is recognised by its UTC offset or, in a log without offsets, by the clock
- * stepping back in such an hour. A log that is sorted by local time has neither. Its hour is left out
- * if the greens show that it is merged. Otherwise it causes a warning, because the time zone is unknown.
+ * stepping back in such an hour. A log that is sorted by local time has neither. Its hour is left
+ * out if the greens show that it is merged. Otherwise it causes a warning, because the time zone is
+ * unknown.
  */
 import { appendTo } from '../../../protocol/collections.ts';
 import { GREEN, YELLOW } from '../event-codes.ts';
@@ -14,7 +15,7 @@ import type { DeviceSummary, StepBack } from './log-summary.ts';
 
 const SHIFT_MINUTES = 60;
 
-/** The Sundays on which clocks go back, by month (from 0) and day, and the local hours that repeat. */
+/** Clocks go back on the first Sunday from `firstDay` on, and `hours` repeat. January is 0. */
 const CLOCK_CHANGES = [
   { region: 'North America', month: 10, firstDay: 1, hours: [1] },
   { region: 'Europe', month: 9, firstDay: 25, hours: [1, 2, 3] },
@@ -133,7 +134,7 @@ export class RepeatedHourSorter {
     return due;
   }
 
-  /** Returns the events of the current hour that were held back. Must be called after the last event. */
+  /** Returns the held events of the current hour. Must be called after the last event. */
   release(): LogEvent[] {
     const events = this.#unchecked.splice(0);
     const local = events.filter(({ offsetMinutes }) => offsetMinutes === undefined);

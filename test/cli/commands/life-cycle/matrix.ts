@@ -69,7 +69,7 @@ export const FAULTS = {
     repair: (scene) => succeed(scene, 'clear xK FILE'),
   },
   underFlash: {
-    cause: /(?<!yellow )flash by .*crew/,
+    cause: /(?<!yellow )flash.*crew/,
     inject: (scene) => succeed(scene, 'order xK flash FILE --by crew'),
     repair: async ({ town, k }) => {
       const isUnchanged = town.state(k).orders?.some(({ by }) => by?.user === 'crew');
