@@ -10,9 +10,9 @@ import {
 } from '../../csv/records.ts';
 import type { Warning } from '../../import/imported-district.ts';
 import { createRefusal, type Defect, describeOtherDefects } from '../utdf/defects.ts';
-import { isAmbiguousCount, VOLUMES } from '../utdf/lanes.ts';
+import { VOLUMES } from '../utdf/lanes.ts';
 import { MOVEMENT_COLUMN } from '../utdf/movements.ts';
-import { createLineError, parseNumber, SynchroError } from '../utdf/tables.ts';
+import { createLineError, describeAmbiguity, parseNumber, SynchroError } from '../utdf/tables.ts';
 import { describeUnreadColumns, nameColumn, UNKNOWN_MOVEMENT } from '../utdf/unread-columns.ts';
 import { CountRows, NOT_COUNTED } from './count-rows.ts';
 
@@ -106,7 +106,7 @@ const parseRow = (fields: readonly string[], { separator, indexes, movements }: 
   };
   const readInteger = (key: string, text: string, max: number) => {
     const value = parseNumber(text, separator) ?? -1;
-    if (isAmbiguousCount(text, value))
+    if (describeAmbiguity(text, value, { min: 0, max }))
       return reject(key, 'an integer without a thousands separator');
     return Number.isInteger(value) && value >= 0 && value <= max
       ? value
@@ -114,8 +114,9 @@ const parseRow = (fields: readonly string[], { separator, indexes, movements }: 
   };
   const id = readInteger('intid', intid, 999_999_999);
   if (date === '') reject('date', 'a date');
+  const clock = parseNumber(time, separator);
   const minute =
-    parseTimeOfDay(`${parseNumber(time, separator) ?? time}`) ??
+    parseTimeOfDay(describeAmbiguity(time, clock) ? time : `${clock ?? time}`) ??
     reject('time', 'a time such as 0715 or 7:15');
   const counts = movements.map((key) => {
     const text = cell(key);

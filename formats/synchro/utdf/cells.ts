@@ -6,7 +6,7 @@
 import { normaliseName } from '../../csv/column-names.ts';
 import type { Warning } from '../../import/imported-district.ts';
 import type { Records } from './records.ts';
-import { SynchroError, type Tables } from './tables.ts';
+import { describeAmbiguity, SynchroError, type Tables } from './tables.ts';
 
 export type Warn = (warning: Warning) => void;
 
@@ -95,6 +95,8 @@ export const readCells = (
     const cell = text(record);
     if (cell === undefined) return undefined;
     const value = number(cell) ?? Number.NaN;
+    const ambiguity = describeAmbiguity(cell, value, { min, max });
+    if (ambiguity) return damaged(`has ${record} ${ambiguity}`);
     if (value >= min && value <= max && (!isInteger || Number.isInteger(value))) return value;
     const kind = isInteger ? 'an integer' : 'a number';
     return damaged(`has ${record} “${cell.slice(0, 40)}” instead of ${kind} from ${min} to ${max}`);

@@ -15,10 +15,6 @@ const COLUMNS = ALL_HEADINGS.flatMap((heading) =>
   Object.entries(TURNS).map(([code, turn]) => ({ key: `${heading}${code}`, heading, turn })),
 );
 
-/** True for a cell such as 1.200 that was parsed as a decimal, but probably means thousands. */
-export const isAmbiguousCount = (cell = '', value = 0): boolean =>
-  /^[1-9]\d?[.,]\d{3}$/.test(cell) && value < 1000;
-
 /**
  * Reads the columns of a node. Those of one approach are in order from left to right. Throws
  * `SynchroError` if a cell is damaged.
@@ -88,8 +84,6 @@ const readGeometry = (cells: Cells, unitM: number) => {
 
 const readTraffic = (cells: Cells, { hasIdealFlows }: { hasIdealFlows: boolean }) => {
   const volume = cells.optional('Volume', VOLUMES);
-  if (isAmbiguousCount(cells.text('Volume'), volume))
-    cells.damaged(`has Volume “${cells.text('Volume')}” with an ambiguous thousands separator`);
   // A default is worth a warning only where there is traffic.
   const read = (record: string, range: Range, fallback: number) =>
     (volume ? cells.expected : cells.optional)(record, range, `${fallback} is assumed`) ?? fallback;

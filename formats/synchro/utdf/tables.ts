@@ -202,7 +202,10 @@ class Table {
       }
       // Node ids are compared as text, and a spreadsheet may write 1001 as 1,001.00.
       const isId = column === 'intid' || (hasIds && column !== 'planid');
-      row.set(column, isId ? `${parseNumber(value, separator) ?? value}` : value);
+      const id = isId ? parseNumber(value, separator) : undefined;
+      const ambiguity = describeAmbiguity(value, id);
+      if (ambiguity) throw createLineError(line, `has the node ${ambiguity}; correct the cell`);
+      row.set(column, `${id ?? value}`);
     });
     const lineCount = text.includes('\n') ? text.split('\n').length : 1;
     this.locations.set(row, {
@@ -272,4 +275,21 @@ export const parseNumber = (cell: string | undefined, separator: string): number
   const isThousands = separator === ',' && THOUSANDS.test(text);
   const digits = DECIMAL.exec(isThousands ? text.replaceAll(',', '') : text.replace(',', '.'))?.[1];
   return digits === undefined ? undefined : Number(digits);
+};
+
+const ONE_GROUP = /^\*?[-+−]?[1-9]\d{0,2}[.,]\d{3}$/;
+
+/**
+ * Describes a cell such as 1.300, if it was parsed as the decimal `value` but would also be within
+ * its range as thousands. The other cells cannot decide, because a file may mix number formats.
+ */
+export const describeAmbiguity = (
+  cell: string,
+  value: number | undefined,
+  { min, max } = { min: 0, max: Number.POSITIVE_INFINITY },
+): string | undefined => {
+  if (value === undefined || Math.abs(value) >= 1000 || !ONE_GROUP.test(cell)) return undefined;
+  const thousands = Math.round(1000 * value);
+  if (thousands < min || thousands > max) return undefined;
+  return `“${cell}” with an ambiguous thousands separator (write ${thousands}, or fewer decimals)`;
 };

@@ -1,0 +1,46 @@
+/** A Synchro file that a spreadsheet saved gives the result of the clean file, or names the cause. */
+import { readFileSync } from 'node:fs';
+import { describe, expect, test } from 'vitest';
+import { parseVolumeFile } from '../../../formats/synchro/counts/volume-file.ts';
+import { importUtdf } from '../../../formats/synchro/import/import-utdf.ts';
+import { parseSynchroInput } from '../../../formats/synchro/synchro-input.ts';
+
+const CLEAN = readFileSync('examples/two-signals/UTDF.csv', 'utf8');
+const SEMICOLONS = CLEAN.replaceAll(',', ';');
+const GERMAN = SEMICOLONS.replaceAll('.', ',');
+const TABS = CLEAN.replaceAll(',', '\t');
+const COUNTS = '60 Minute Counts\nDATE,TIME,INTID,EBT\n10/13/2026,1000,1,50\n';
+
+const importText = (text: string) => importUtdf(text, { name: 'main' });
+
+describe('a mark before three digits', () => {
+  test.each([
+    ['Distance “1.300”', GERMAN.replace('900;1300', '900;1.300')],
+    ['Distance “1,300”', SEMICOLONS.replace('900;1300', '900;1,300')],
+    ['Distance “1,300”', TABS.replace('900\t1300', '900\t1,300')],
+    ['Storage “1.000”', CLEAN.replace('Storage,1,150', 'Storage,1,1.000')],
+    ['Volume “1.020”', GERMAN.replace(';820;', ';1.020;')],
+    ['X “-612.300”', GERMAN.replace('2;1300;0', '2;-612.300;0')],
+    ['SatFlow “*1.800”', GERMAN.replace('PHF;1', 'SatFlow;1;*1.800\nPHF;1')],
+    ['IdealFlow “1.900”', GERMAN.replace('PHF;1', 'IdealFlow;1;1.900\nPHF;1')],
+    ['the node “2.000”', GERMAN.replace('20;2200', '2.000;2200')],
+    ['the node “1,012”', SEMICOLONS.replace('Up ID;1;12', 'Up ID;1;1,012')],
+  ])('is refused in %s, where it may separate thousands', (cell, text) => {
+    expect(() => parseSynchroInput(text)).toThrow(`${cell} with an ambiguous thousands separator`);
+  });
+
+  test.each([
+    ['thousands are out of range', CLEAN.replace('Speed,1,25', 'Speed,1,25.000')],
+    ['the other mark follows', GERMAN.replace('900;1300', '900;1.300,0')],
+    ['commas separate the cells', CLEAN.replace('900,1300', '900,"1,300"')],
+  ])('is read if %s', (_, text) => {
+    expect(importText(text)).toEqual(importText(CLEAN));
+  });
+
+  test.each([
+    [',1000,', ',1.000,', 'TIME “1.000”'],
+    [',1,', ',101.000,', 'INTID “101.000”'],
+  ])('is refused in counts in which %s became %s', (good, bad, cell) => {
+    expect(() => parseVolumeFile(COUNTS.replace(good, bad))).toThrow(cell);
+  });
+});
