@@ -24,7 +24,26 @@ const hasOddQuotes = (text: string): boolean => {
   return isOdd;
 };
 
-/** Joins lines while a quoted value is open. */
+/** A row has at least three cells. In prose, a space or a line break follows a comma. */
+const containsRow = (value: string, separator: string): boolean => {
+  const cells = value.split(separator).slice(1);
+  return value.includes('\n') && cells.filter((cell) => !/^[ \n]/.test(cell)).length >= 2;
+};
+
+/**
+ * True if a record of several lines is malformed, or has rows inside a value. Two stray quotes, such
+ * as ditto marks, can be valid CSV. Only a separator that fits the quotes splits the record.
+ */
+const hasStrayQuotes = (text: string): boolean => {
+  const separators = SEPARATORS.filter((separator) => text.includes(separator));
+  const verdicts = separators.flatMap(
+    (separator) =>
+      splitQuoted([text], separator)?.[0]?.some((value) => containsRow(value, separator)) ?? [],
+  );
+  return separators.length > 0 && (verdicts.length === 0 || verdicts.includes(true));
+};
+
+/** Joins lines while a quoted value is open. Throws if that would join rows. */
 export class RecordJoiner {
   readonly #createError: CreateLineError;
   #open: CsvRecord | undefined;
@@ -41,6 +60,12 @@ export class RecordJoiner {
       const isOdd = hasOddQuotes(text);
       const isOpen = open ? !isOdd : isOdd && !isUnterminated && OPEN_QUOTE.test(text);
       this.#open = isOpen ? record : undefined;
+      if (open && !isOpen && hasStrayQuotes(record.text)) {
+        throw this.#createError(
+          open.line,
+          `has a quote that joins the rows up to the quote in line ${first + k}; remove both quotes, or the line breaks between them`,
+        );
+      }
       if (!isOpen) records.push(record);
       else if (record.text.length > ROW_LENGTH_MAX) this.end();
     });

@@ -44,3 +44,28 @@ describe('a mark before three digits', () => {
     expect(() => parseVolumeFile(COUNTS.replace(good, bad))).toThrow(cell);
   });
 });
+
+describe('two stray quotes', () => {
+  const withDittos = (text: string) => text.replace(/(Alder Avenue|Birch Street)(.)\1/g, '$1$2"');
+
+  test.each([
+    ['commas', withDittos(CLEAN)],
+    ['semicolons', withDittos(GERMAN)],
+    ['tabs', withDittos(TABS)],
+    ['text after them', CLEAN.replace(/,(Alder|Birch)(?= \w+,Main)/g, ',"$1')],
+  ])('are refused with their lines in a file with %s', (_, text) => {
+    expect(() => importText(text)).toThrow(
+      'line 18 has a quote that joins the rows up to the quote in line 22',
+    );
+  });
+
+  test('are refused in adjacent rows of counts', () => {
+    const text = `${COUNTS}10/13/2026,1100,1,50,"\n10/13/2026,1200,1,50,"\n`;
+    expect(() => parseVolumeFile(text)).toThrow('line 4 has a quote that joins the rows');
+  });
+
+  test('differ from a note with commas and line breaks', () => {
+    const note = '"Counted by Smith, Jones,\nand Lee, in May"';
+    expect(importText(`${note},,\n${CLEAN}`)).toEqual(importText(CLEAN));
+  });
+});

@@ -53,6 +53,10 @@ test.each([
   ['[{"DeviceId": 12}]', /has no field Phase, Function, Parameter \(found “DeviceId”\)/],
   [JSON.stringify([{ ...row, Phase: null }]), /, entry 1: Phase must be an integer, but is “”; /],
   ['DeviceId,Phase,Function,Parameter\n,2,Advance,1', /:2: DeviceId is empty; /],
+  [
+    'DeviceId,Phase,Function,Parameter,Note\n12,2,Advance,1,"\n12,2,Advance,2,"\n',
+    /:2 has a quote that joins the rows up to the quote in line 3; /,
+  ],
   ['PK\x03\x04', /detectors is a workbook or a zip archive; save the sheet as CSV/],
   ['{"DeviceId": 12\n', /detectors is not valid JSON: /],
   ['[null]', /has no field Phase, Function, Parameter/],

@@ -238,6 +238,11 @@ describe('an unreadable file is rejected with the location, the cause and a reme
     ['a workbook', 'PK\u0003\u0004', /^log is a workbook or a zip archive; save the sheet as CSV/],
     ['XML without events', '<html></html>', /^log is XML but has no “Event” element; download /],
     [
+      'two stray quotes',
+      CSV.replace('\n', ',Note\n').replace(/,5$/gm, ',5,"'),
+      /^log:3 has a quote that joins the rows up to the quote in line 4; /,
+    ],
+    [
       'malformed XML',
       '<a><Event</a>',
       /^log:1 is not valid XML: .*; download it from the controller/,
