@@ -1,6 +1,7 @@
 /** Reads an operator's plan from a plan file or from a district file. */
 
 import { validatePlanSchema } from '../../protocol/district/check-district.ts';
+import { describeOversize } from '../../protocol/district/check-sizes.ts';
 import type { DistrictFile } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
@@ -31,9 +32,11 @@ export const readPlanFile = (file: string, options: { readonly plan?: string }):
   const parsed = parseFile(file, 'plan');
   if (!isDistrict(parsed.value)) {
     const read = validatePlanSchema(parsed.value);
-    if ('problems' in read) {
-      throw problemsError(file, parsed.list(read.problems), 'nothing was proposed');
-    }
+    const refuse = (problems: Problems) =>
+      problemsError(file, parsed.list(problems), 'nothing was proposed');
+    if ('problems' in read) throw refuse(read.problems);
+    const message = describeOversize(read.plan, 'remove some intersections, or split the district');
+    if (message) throw refuse([{ path: [], message }]);
     return { plan: read.plan, list: parsed.list, isDistrict: false };
   }
   const fileDistrict = readDistrict(file);

@@ -16,6 +16,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { readPlanFile } from '../../runtime/operator/plan-file.ts';
 import { applyLine } from '../../visualizer/model/apply-line.ts';
 import { createEmptyView } from '../../visualizer/model/district-view.ts';
 import { parseJournal } from '../../visualizer/sources/file-source.ts';
@@ -107,6 +108,18 @@ test.each([
   expect(process.cpuUsage(before).user / 1000).toBeLessThan(3_000);
   const problems = 'problems' in result ? result.problems : [];
   expect(problems[0]).toEqual(cause);
+});
+
+test('a plan file that the nodes could not share is rejected when it is read', () => {
+  const [plan] = JSON.parse(readFileSync('districts/arterial.json', 'utf8')).plans;
+  const intersections = Array.from({ length: 1_000 }, (_, k) => ({
+    ...plan.intersections[0],
+    id: `x${k}`,
+    splits: Array.from({ length: 12 }, (_, s) => ({ stage: `stage-${s}`, splitS: 5 })),
+  }));
+  const file = join(folder, 'plan.json');
+  writeFileSync(file, JSON.stringify({ ...plan, intersections }));
+  expect(() => readPlanFile(file, {})).toThrow(/bytes without spaces, .* at most 250000/);
 });
 
 test('a path that is not a readable file, or a file that is too large, is rejected with the reason', {
