@@ -129,7 +129,7 @@ export const measuresCommand: DocumentedCommand = new DocumentedCommand('measure
     exits: { 0: 'the measures were printed or written' },
   })
   .action((logs: string[], options: Options) =>
-    isLargeInput(logs)
+    isLargeInput(logs.concat(options.detectors ?? []))
       ? withProgress('reading the logs', (onProgress) => run(logs, options, onProgress))
       : run(logs, options),
   );
@@ -140,16 +140,20 @@ const run = async (
   onProgress?: ReportActivity,
 ): Promise<void> => {
   keepHeapSmall();
-  const { measures, batches } = await computeMeasureBatches(paths, {
-    measures: options.measure,
-    detectorFile: options.detectors,
-    binMinutes: options.bin,
-    fillInMissing: options.fillInMissing,
-    yellowRedLatencyS: options.yellowRedLatency,
-    deviceId: options.device,
-    onInfo: printError,
-    onWarning: printError,
-  });
+  const { measures, batches } = await computeMeasureBatches(
+    paths,
+    {
+      measures: options.measure,
+      detectorFile: options.detectors,
+      binMinutes: options.bin,
+      fillInMissing: options.fillInMissing,
+      yellowRedLatencyS: options.yellowRedLatency,
+      deviceId: options.device,
+      onInfo: printError,
+      onWarning: printError,
+    },
+    onProgress,
+  );
   const writer = createRowWriter(options, measures);
   let count = 0;
   for await (const rows of batches) {

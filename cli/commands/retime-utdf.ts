@@ -83,7 +83,9 @@ export const runUtdfRetiming = async (
     throw new OperatorError('--write-counts needs a volume file; add --counts FILE');
   if (options.verify) findSumo('sumo', process.env);
   const name = defaultDistrictName(file);
-  const input = await readSynchroInput(file, options);
+  const input = await withProgress(`reading ${file}`, (onProgress) =>
+    readSynchroInput(file, options, onProgress),
+  );
   const files = prepareFiles(file, options);
   const { cycle: cycles, minGreen: minGreenS, fitCrossings, breakCoordination, leadLag } = options;
   const limits = { cycles, minGreenS, fitCrossings, breakCoordination, leadLag };

@@ -58,7 +58,9 @@ greenwave drive main-street/corridor.sumocfg --until 5m`,
   .action(async (file: string, options: Options) => {
     const { fixedTime, pedestrians, output = `${defaultDistrictName(file)}-sumo` } = options;
     await asOperatorError(() => assertNoStreetMap(file));
-    const input = await readSynchroInput(file, options);
+    const input = await withProgress(`reading ${file}`, (onProgress) =>
+      readSynchroInput(file, options, onProgress),
+    );
     const { tables, ids, peakHour } = input;
     const scenario = await withStudyErrors(file, input, () =>
       withProgress('routing the traffic', (onProgress) =>

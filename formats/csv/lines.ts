@@ -1,4 +1,13 @@
 /** Splits chunks of text into lines of a limited length, in time linear in their length. */
+import type { ReportActivity } from '../../protocol/activity.ts';
+
+/** Receives the number of the line that a reader has reached. */
+export type ReportLine = (line: number) => void;
+
+export const createLineReporter =
+  (file: string, onProgress: ReportActivity | undefined): ReportLine =>
+  (line) =>
+    onProgress?.(`reading ${file}, line ${line}`);
 
 /** Creates the reader's own error. `problem` follows the line number, and includes the remedy. */
 export type CreateLineError = (line: number, problem: string) => Error;

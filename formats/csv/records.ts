@@ -3,7 +3,7 @@
  * readers find the separator in the text of a header, which can follow a title and can change.
  */
 import Papa from 'papaparse';
-import { type CreateLineError, type LineBatch, LineSplitter } from './lines.ts';
+import { type CreateLineError, type LineBatch, LineSplitter, type ReportLine } from './lines.ts';
 
 export const SEPARATORS = [',', ';', '\t', '|'];
 /** Maximum length of a record. A spreadsheet that saves all its 16,384 columns stays below it. */
@@ -82,16 +82,23 @@ export class RecordJoiner {
   }
 }
 
-/** Yields the records of a text or of its chunks in batches, so that they are never all in memory. */
+/**
+ * Yields the records of a text or of its chunks in batches, so that they are never all in memory.
+ * `onLine` receives the first line number of each batch.
+ */
 export function* readRecords(
   text: string | Iterable<string>,
   createError: CreateLineError,
+  onLine?: ReportLine,
 ): Generator<CsvRecord[]> {
   const lines = new LineSplitter(ROW_LENGTH_MAX, createError);
   const records = new RecordJoiner(createError);
   for (const chunk of typeof text === 'string' ? [text] : text) {
-    for (let at = 0; at < chunk.length; at += ROW_LENGTH_MAX)
-      yield records.write(lines.write(chunk.slice(at, at + ROW_LENGTH_MAX)));
+    for (let at = 0; at < chunk.length; at += ROW_LENGTH_MAX) {
+      const batch = lines.write(chunk.slice(at, at + ROW_LENGTH_MAX));
+      onLine?.(batch.first);
+      yield records.write(batch);
+    }
   }
   yield records.write(lines.end());
   records.end();

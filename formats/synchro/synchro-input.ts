@@ -1,7 +1,9 @@
 /** Reads what a study of a Synchro file starts from: the file, the chosen signals and newer counts. */
 
+import type { ReportActivity } from '../../protocol/activity.ts';
 import { formatList } from '../../protocol/list-text.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { createLineReporter } from '../csv/lines.ts';
 import { withImportErrors } from '../import/import-result.ts';
 import type { Warning } from '../import/imported-district.ts';
 import {
@@ -57,8 +59,12 @@ export interface SynchroInput {
 export const parseSynchroInput = (
   text: string,
   { street, signals: numbers, plan }: SynchroInputOptions = {},
+  {
+    file = 'the Synchro file',
+    onProgress,
+  }: { file?: string; onProgress?: ReportActivity | undefined } = {},
 ): SynchroInput => {
-  const original = readTables(text, plan);
+  const original = readTables(text, plan, createLineReporter(file, onProgress));
   if ([...original.timeplans.keys()].every((node) => node === '')) {
     throw new SynchroError(
       '[Timeplans] has no signal controllers under a header RECORDNAME,INTID,DATA',
@@ -71,7 +77,7 @@ export const parseSynchroInput = (
   const own = new Set(chosen.flatMap(({ id, nodes }) => [id, ...nodes]));
   const near = findNeighbourhood(original, { signals: timed(signals), chosen: timed(chosen) });
   const unread = findUnreadColumns(original, (node) => own.has(node));
-  const { tables, ignored } = separateDefects(original, { own, near, unread });
+  const { tables, ignored } = separateDefects(original, { own, near, unread }, onProgress);
   if (timed(chosen).length === 0) {
     const reasons = chosen.map(({ id }) => explainPlaceholder(original, id) ?? '');
     const notes = unread.map(({ message }) => `; ${message}`).join('');
@@ -104,8 +110,12 @@ interface StudyArea {
 }
 
 /** Throws for the defects that the study depends on. Otherwise omits the distant defective nodes. */
-const separateDefects = (original: Tables, { own, near, unread }: StudyArea) => {
-  const { network, positions, study } = findDefects(original);
+const separateDefects = (
+  original: Tables,
+  { own, near, unread }: StudyArea,
+  onProgress?: ReportActivity,
+) => {
+  const { network, positions, study } = findDefects(original, onProgress);
   const local = [...positions, ...study];
   const blocking = [
     ...network.filter(({ node }) => own.has(node) || near.has(node)),
@@ -155,6 +165,7 @@ export const rereadTables = ({ tables }: SynchroInput, text: string): Tables => 
 export const readSynchroInput = async (
   file: string,
   options: SynchroInputOptions,
+  onProgress?: ReportActivity,
 ): Promise<SynchroInput> => {
   const { counts = [], period, days } = options;
   if ((period || days) && counts.length === 0) {
@@ -165,7 +176,7 @@ export const readSynchroInput = async (
   const warnings: Warning[] = [];
   const warn = (warning: Warning) => void warnings.push(warning);
   const input = await withImportErrors(file, [SynchroError], async () =>
-    parseSynchroInput(await readUtdfText(file, warn), options),
+    parseSynchroInput(await readUtdfText(file, warn), options, { file, onProgress }),
   );
   input.warnings.forEach(warn);
   if (!counts.includes(file) && isVolumeFile(input.text)) {
@@ -176,13 +187,14 @@ export const readSynchroInput = async (
   const nodes = input.controllers.flatMap((one) => (input.ids.includes(one.id) ? one.nodes : []));
   const files: VolumeFile[] = [];
   for (const name of counts) {
-    const parse = async () => parseVolumeFile(await readUtdfChunks(name), nodes, name);
+    const onLine = createLineReporter(name, onProgress);
+    const parse = async () => parseVolumeFile(await readUtdfChunks(name), nodes, name, onLine);
     files.push(await withImportErrors(name, [SynchroError], parse));
   }
   warnings.unshift(...files.flatMap((one) => one.warnings));
   const source = `${file} with ${formatList(counts)}`;
   const counted = await withImportErrors(source, [SynchroError], async () =>
-    applyPeakHour(input.tables, { files, nodes, period, days }, warn),
+    applyPeakHour(input.tables, { files, nodes, period, days }, warn, onProgress),
   );
   return { ...input, ...counted, warnings };
 };

@@ -9,6 +9,7 @@ import {
   toReporter,
 } from '../../formats/event-log/files/read-event-logs.ts';
 import type { LogEvent } from '../../formats/event-log/log-event.ts';
+import type { ReportActivity } from '../../protocol/activity.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { assertOneOf } from '../../runtime/option-checks.ts';
 import { MEASURES } from './all-measures.ts';
@@ -100,6 +101,7 @@ interface BatchedResult extends Pick<MeasureResult, 'measures'> {
 export const computeMeasureBatches = async (
   files: readonly string[],
   options: MeasureOptions,
+  onProgress?: ReportActivity,
 ): Promise<BatchedResult> => {
   const { detectorFile, binMinutes = BIN_MINUTES_DEFAULT, onWarning = () => {} } = options;
   assertOneOf('binMinutes', binMinutes, BIN_MINUTES);
@@ -111,7 +113,10 @@ export const computeMeasureBatches = async (
   }
   const requested = findMeasures(options.measures ?? MEASURE_NAMES);
   const table =
-    detectorFile === undefined ? undefined : await openDetectorFile(detectorFile, options);
+    detectorFile === undefined
+      ? undefined
+      : await openDetectorFile(detectorFile, options, onProgress);
+  onProgress?.('reading the logs');
   const logs = await scanLogs(files, options, table?.devices);
   if (logs.length === 0)
     throw new OperatorError('the logs contain no events; specify other log files');

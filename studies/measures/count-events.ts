@@ -57,8 +57,9 @@ export const createEventAggregator = ({
 }: AggregatorOptions): EventAggregator => {
   const cabinets = new Map<string, CabinetAggregator>();
   const readersByCode = indexByCode(measures);
+  const detectorsByDevice = Map.groupBy(detectors, ({ device }) => device);
   const createForDevice = (device: string): CabinetAggregator => {
-    const own = detectors.filter((detector) => detector.device === device);
+    const own = detectorsByDevice.get(device) ?? [];
     return createCabinetAggregator(
       { device, detectors: own, ...log },
       { measures, readersByCode, onRow },

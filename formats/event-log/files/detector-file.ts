@@ -1,4 +1,5 @@
 /** Reads a detector configuration file, and reports the detectors that yield no results. */
+import type { ReportActivity } from '../../../protocol/activity.ts';
 import { MEGABYTE } from '../../../protocol/district/file-limits.ts';
 import { type Detector, PURPOSES } from '../detectors.ts';
 import { quote } from '../formats/cells.ts';
@@ -34,9 +35,10 @@ export interface DetectorFile {
 export const openDetectorFile = async (
   path: string,
   { onWarning: note = () => {}, onInfo }: EventLogOptions,
+  onProgress?: ReportActivity,
 ): Promise<DetectorFile> => {
   const phrases = new Set<string>();
-  const reporter = { note, describe: (phrase: string) => void phrases.add(phrase) };
+  const reporter = { note, describe: (phrase: string) => void phrases.add(phrase), onProgress };
   const table = await withReadErrors(path, async () => {
     const open = await createLogOpener(path, DETECTOR_TABLE_MEGABYTES_MAX * MEGABYTE);
     return readDetectorTable(await open(note), reporter);

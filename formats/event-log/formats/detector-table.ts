@@ -2,6 +2,7 @@
  * Parses a detector configuration table in CSV, Parquet or JSON format. The rows are kept, so that
  * the columns can be chosen once the devices and channels in the logs are known.
  */
+import type { ReportActivity } from '../../../protocol/activity.ts';
 import type { Detector } from '../detectors.ts';
 import { LogError } from '../log-error.ts';
 import { formatCount } from '../message-text.ts';
@@ -52,7 +53,12 @@ const SIZE_LIMIT = {
 export const ROWS_MAX = 1_000_000;
 /** Channels are bytes. Larger numbers are database keys, or join the signal's id and the channel. */
 const CHANNEL_MAX = 255;
-const SILENT: Reporter = { note: () => {} };
+
+interface TableReporter extends Reporter {
+  readonly onProgress?: ReportActivity | undefined;
+}
+
+const SILENT: TableReporter = { note: () => {} };
 
 export interface DetectorTable {
   readonly name: string;
@@ -84,6 +90,7 @@ export const readDetectorTable = async (
     batches.push(batch);
     count += batch.rows.length;
     checkRowCount(count);
+    reporter.onProgress?.(`reading ${source.name}, row ${count}`);
   }
   const detectors = omitTotals(batches, reporter);
   if (detectors.length === 0) throw new LogError(`${source.name} lists no detectors`);
@@ -119,7 +126,7 @@ export const listDeviceIds = ({ batches }: DetectorTable): Set<string> =>
 export const toDetectors = (
   { name, batches }: DetectorTable,
   logs?: LogContent,
-  { note, describe } = SILENT,
+  { note, describe, onProgress } = SILENT,
 ): Detector[] => {
   /** Deduplicate rows by their content, because a duplicate row would count each vehicle twice. */
   const detectors = new Map<string, Detector>();
@@ -131,6 +138,7 @@ export const toDetectors = (
     for (const phrase of describeColumns(header, indexes)) describe?.(phrase);
     const soleDevice = indexes.DeviceId === undefined ? requireSoleDevice(name, logs) : undefined;
     for (const { rows, locate } of sameHeader) {
+      onProgress?.(`checking ${locate(0)}`);
       for (const [k, row] of rows.entries()) {
         const cellOf = (column: Column) => row[indexes[column] ?? -1];
         const device = soleDevice ?? normaliseDeviceId(cellOf('DeviceId'));

@@ -3,6 +3,7 @@
  * Coordinated signals run one plan, so all nodes get the same hour. A warning names every count
  * that the choice of signals or of the hour leaves unused, and every volume of the UTDF file that remains.
  */
+import type { ReportActivity } from '../../../protocol/activity.ts';
 import { formatList } from '../../../protocol/list-text.ts';
 import { pluralise } from '../../../runtime/pluralise.ts';
 import type { Warn } from '../utdf/cells.ts';
@@ -95,6 +96,7 @@ export const applyPeakHour = (
   tables: Tables,
   { files, nodes, period, days: choices }: Counts,
   warn: Warn,
+  onProgress?: ReportActivity,
 ): { tables: Tables; peakHour: PeakHour; unmatchedCounts: UnmatchedCount[] } => {
   const isBusiest = choices?.join().toLowerCase() === 'busiest';
   const days = isBusiest ? undefined : choices;
@@ -114,10 +116,13 @@ export const applyPeakHour = (
     !period || (start >= period.fromMinute && start + 60 <= period.untilMinute);
   const selection = { files, readDate, chosen, isInPeriod };
   const byNode = new Map(
-    nodes.map((node) => [
-      node,
-      readNodeCounts(node, { ...selection, choices: isBusiest ? 'busiest' : days }, warnOfGap),
-    ]),
+    nodes.map((node) => {
+      onProgress?.(`finding the peak hour of node ${node}`);
+      return [
+        node,
+        readNodeCounts(node, { ...selection, choices: isBusiest ? 'busiest' : days }, warnOfGap),
+      ];
+    }),
   );
   const candidates = [...byNode.values()].map((one) => one.listCandidates);
   const { peak: totals, busier } = (isBusiest ? selectBusiestDay : selectBusiestMean)(candidates);

@@ -1,6 +1,7 @@
 /** Parses a UTDF volume file: turning movement counts under the header `DATE,TIME,INTID,NBL,…`. */
 import { formatList } from '../../../protocol/list-text.ts';
 import { normaliseName } from '../../csv/column-names.ts';
+import type { ReportLine } from '../../csv/lines.ts';
 import {
   type CsvRecord,
   readRecords,
@@ -69,7 +70,7 @@ export const isVolumeFile = (head: string): boolean =>
   (head.match(/^.*date.*$/gim) ?? []).some(parseHeader);
 
 /** Yields the fields of each record below a header, and the title above the first header. */
-function* readRows(text: string | Iterable<string>) {
+function* readRows(text: string | Iterable<string>, onLine?: ReportLine) {
   let header: Header | undefined;
   let title = '';
   let hasHeader = false;
@@ -83,7 +84,7 @@ function* readRows(text: string | Iterable<string>) {
     if (!hasHeader) title = startsTable ? '' : `${title} ${content}`;
     return header;
   };
-  for (const batch of readRecords(text, createLineError)) {
+  for (const batch of readRecords(text, createLineError, onLine)) {
     for (const [own, records] of Map.groupBy(batch, findHeader)) {
       if (!own) continue;
       const rows = splitRecords(records, own.separator);
@@ -133,6 +134,7 @@ export const parseVolumeFile = (
   text: string | Iterable<string>,
   nodes?: readonly string[],
   name = 'the volume file',
+  onLine?: ReportLine,
 ): VolumeFile => {
   const needed = nodes && new Set(nodes);
   const unread = new Set<string>();
@@ -140,7 +142,7 @@ export const parseVolumeFile = (
   const others: Defect[] = [];
   const rows = new CountRows();
   let title = '';
-  for (const { header, line, fields, title: above } of readRows(text)) {
+  for (const { header, line, fields, title: above } of readRows(text, onLine)) {
     title = above;
     const row = parseRow(fields, header);
     if (!row) continue;

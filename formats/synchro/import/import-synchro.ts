@@ -4,6 +4,7 @@ import { checkTimeZone, describeMissingTimeZone } from '../../../protocol/distri
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { readFirstChunk } from '../../../runtime/files/text-stream.ts';
 import { parseTimetable } from '../../../runtime/operator/timetable-rows.ts';
+import { createLineReporter, type ReportLine } from '../../csv/lines.ts';
 import {
   defaultDistrictName,
   type ImportResult,
@@ -149,11 +150,12 @@ const isSelective = ({ street = [], signals = [] }: SynchroImportOptions): boole
 
 /** Reads the tables of all files, reduced to the chosen signals. */
 const readFiles = async (file: string, options: SynchroImportOptions) => {
-  const { plan, planFiles = [], street: streets, signals } = options;
+  const { plan, planFiles = [], street: streets, signals, onProgress } = options;
   const selection = isSelective(options) ? { streets, signals } : undefined;
   const guesses: Warning[] = [];
   const { tables, warnings, chosen } = await withImportErrors(file, [SynchroError], async () => {
-    const original = readTables(await readUtdfText(file, (guess) => guesses.push(guess)), plan);
+    const text = await readUtdfText(file, (guess) => guesses.push(guess));
+    const original = readTables(text, plan, createLineReporter(file, onProgress));
     if (!selection) return { tables: original, warnings: [], chosen: [] };
     const found = chooseSignals(original, selection);
     return { ...keepSignals(original, found), chosen: found };
@@ -163,17 +165,21 @@ const readFiles = async (file: string, options: SynchroImportOptions) => {
       ? keepSignals(original, [...chosen, ...chooseLaterSignals(original, selection)]).tables
       : original;
   const later: PlanFile[] = [];
-  for (const path of planFiles) later.push({ path, tables: await readLaterTables(path, reduce) });
+  for (const path of planFiles) {
+    const onLine = createLineReporter(path, onProgress);
+    later.push({ path, tables: await readLaterTables(path, reduce, onLine) });
+  }
   return { first: { path: file, tables }, later, warnings: [...guesses, ...warnings] };
 };
 
 const readLaterTables = async (
   file: string,
   reduce: (original: Tables) => Tables,
+  onLine: ReportLine,
 ): Promise<Tables> => {
   if (!(await isUtdfFile(file))) throw notUtdfError(file);
   return withImportErrors(file, [SynchroError], async () => {
-    const original = readTables(await readUtdfText(file));
+    const original = readTables(await readUtdfText(file), undefined, onLine);
     const tables = reduce(original);
     if (listingAllDefects(tables, () => readControllers(tables)).length > 0) return tables;
     throw new SynchroError(

@@ -7,6 +7,7 @@
  * return, so a damaged cell never gets a substitute value.
  */
 
+import type { ReportActivity } from '../../../protocol/activity.ts';
 import { formatList } from '../../../protocol/list-text.ts';
 import type { Warning } from '../../import/imported-district.ts';
 import { readCalls } from './calls.ts';
@@ -79,12 +80,13 @@ interface FileDefects {
   readonly study: Defect[];
 }
 
-export const findDefects = (tables: Tables): FileDefects => {
+export const findDefects = (tables: Tables, onProgress?: ReportActivity): FileDefects => {
   const found: FileDefects = { network: [], positions: [], study: [] };
   const check = (part: keyof FileDefects, node: string, read: (tables: Tables) => void) =>
     found[part].push(...inspect(tables, node, read));
   for (const id of listControllerIds(tables)) {
     if (explainPlaceholder(tables, id) !== undefined) continue;
+    onProgress?.(`checking signal ${id}`);
     const nodes = readControllerNodes(tables, id, ignoreWarning);
     check('network', id, (lenient) => {
       const controller = readController(lenient, id, ignoreWarning);
@@ -93,8 +95,10 @@ export const findDefects = (tables: Tables): FileDefects => {
     check('positions', id, (lenient) => readStreets(lenient, ignoreWarning).readCentroid(nodes));
     for (const node of nodes) check('study', id, (lenient) => readLaneColumns(lenient, node));
   }
-  for (const node of tables.links.keys())
+  for (const node of tables.links.keys()) {
+    onProgress?.(`checking the streets of node ${node}`);
     check('network', node, (lenient) => readApproaches(lenient, node));
+  }
   for (const { node, problem } of tables.repeated)
     found.study.push({ node, message: `${problem} (remove one of them)` });
   return found;

@@ -6,7 +6,7 @@
 
 import { appendTo } from '../../../protocol/collections.ts';
 import { normaliseName } from '../../csv/column-names.ts';
-import type { CreateLineError } from '../../csv/lines.ts';
+import type { CreateLineError, ReportLine } from '../../csv/lines.ts';
 import { type CsvRecord, readRecords, splitRecords } from '../../csv/records.ts';
 import { withDestinations } from './derived-destinations.ts';
 import type { Records, Row } from './records.ts';
@@ -79,11 +79,11 @@ export const isUtdf = (head: string): boolean => SEPARATOR.test(head) || SINGLE_
  * Parses UTDF text. `requestedPlan` selects a timing plan by id, and defaults to the first plan.
  * Throws `SynchroError` if a required table or the requested plan is missing.
  */
-export const readTables = (text: string, requestedPlan?: string): Tables => {
+export const readTables = (text: string, requestedPlan?: string, onLine?: ReportLine): Tables => {
   const separator = SEPARATOR.exec(text)?.[1] ?? ',';
   const tables = new Map<string, Table>();
   let table: Table | undefined;
-  for (const { record, fields } of readRows(text, separator)) {
+  for (const { record, fields } of readRows(text, separator, onLine)) {
     const [first = ''] = fields;
     const title = /^\[(.*)\]$/.exec(first)?.[1];
     if (title !== undefined) {
@@ -114,8 +114,8 @@ export const readTables = (text: string, requestedPlan?: string): Tables => {
   return selectPlan(tables, { plans, plan, separator });
 };
 
-function* readRows(text: string, separator: string) {
-  for (const records of readRecords(text, createLineError)) {
+function* readRows(text: string, separator: string, onLine?: ReportLine) {
+  for (const records of readRecords(text, createLineError, onLine)) {
     const rows = splitRecords(records, separator);
     for (const [k, record] of records.entries())
       yield { record, fields: (rows[k] ?? []).map((field) => field.trim().replaceAll('\n', ' ')) };

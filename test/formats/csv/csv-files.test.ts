@@ -9,6 +9,7 @@ import { formatCsv } from '../../../formats/csv/csv-text.ts';
 import { readRecords, splitRecord, splitRecords } from '../../../formats/csv/records.ts';
 import { createCellEditor } from '../../../formats/synchro/cell-editor.ts';
 import { importSynchro } from '../../../formats/synchro/import/import-synchro.ts';
+import { readSynchroInput } from '../../../formats/synchro/synchro-input.ts';
 import { createLineError, readTables } from '../../../formats/synchro/utdf/tables.ts';
 import { decodeUtdf, decodeUtdfText } from '../../../formats/synchro/utdf/utdf-decoding.ts';
 import { encodeLike } from '../../../formats/synchro/utdf/utdf-encoding.ts';
@@ -73,7 +74,20 @@ test('the names of all chunks decide the code page', async () => {
 test('the import reports its progress', async () => {
   const activities: string[] = [];
   await importSynchro('examples/corridor/UTDF.csv', { onProgress: (one) => activities.push(one) });
+  expect(activities).toContain('reading examples/corridor/UTDF.csv, line 1');
   expect(activities).toContain('converting signal 4 of 4');
+});
+
+test('a study reports its progress while it reads a Synchro file and long counts', async () => {
+  const [file, counts] = ['examples/corridor/UTDF.csv', join(folder, 'counts.csv')];
+  const rows = Array.from({ length: 4_000 }, (_, k) => `10/13/2026,0700,${k + 1},50\n`);
+  writeFileSync(counts, `60 Minute Counts\nDATE,TIME,INTID,EBT\n${rows.join('')}`);
+  const activities: string[] = [];
+  await readSynchroInput(file, { counts: [counts] }, (one) => activities.push(one));
+  expect(activities).toContain(`reading ${file}, line 1`);
+  expect(activities).toContain('checking signal 4');
+  expect(activities.filter((one) => one.startsWith(`reading ${counts}, line`))).toHaveLength(2);
+  expect(activities).toContain('finding the peak hour of node 4');
 });
 
 test.each(['windows-1252', 'utf-8'])('a text in %s may be cut anywhere', async (encoding) => {

@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { computeMeasures, type MeasureOptions, OperatorError } from '../../../library/event-log.ts';
+import { computeMeasureBatches } from '../../../studies/measures/compute-measures.ts';
 import { ROOT } from '../../source-text.ts';
 
 const log = join(ROOT, 'examples/event-log/main-street.csv');
@@ -24,4 +25,15 @@ test('a measure that needs a detector file is skipped with a warning if there is
   });
   expect(measures.map(({ name }) => name)).toEqual(['terminations']);
   expect(warnings).toEqual([expect.stringContaining('arrival_on_green')]);
+});
+
+test('reading a detector table reports its progress', async () => {
+  const detectorFile = join(ROOT, 'examples/event-log/detectors.csv');
+  const activities: string[] = [];
+  await computeMeasureBatches([log], { detectorFile }, (one) => activities.push(one));
+  expect(activities).toEqual([
+    expect.stringMatching(/^reading .*detectors.csv, row \d+$/),
+    'reading the logs',
+    expect.stringMatching(/^checking .*detectors.csv:2$/),
+  ]);
 });

@@ -84,3 +84,21 @@ test('with fillInMissing, an idle detector has a count of zero in each bin witho
     '08:15 0',
   ]);
 });
+
+test('the detectors are read once, and not once for each controller', () => {
+  const devices = Array.from({ length: 100 }, (_, k) => `${k}`);
+  let reads = 0;
+  const detectors = devices.map((device) => ({
+    get device() {
+      reads += 1;
+      return device;
+    },
+    phase: 2,
+    purpose: 'Advance',
+    channel: 1,
+  }));
+  const settings = { measures: [hasData], detectors, to: 0, binMs: 15 * 60_000 };
+  const { add } = createEventAggregator({ ...settings, onRow: () => {} });
+  for (const device of devices) add({ at: 0, device, code: 82, parameter: 1 });
+  expect(reads).toBe(detectors.length);
+});
