@@ -1,7 +1,8 @@
 /** Validates values against schemas with TypeBox. */
 import type { TLocalizedValidationError } from 'typebox/error';
+import type { Problem } from './assert.ts';
 import type { Static, TSchema } from './schema.ts';
-import { skipValidItems, truncateInvalid } from './schema-truncation.ts';
+import { findOversizedArrays, skipValidItems, truncateInvalid } from './schema-truncation.ts';
 import { Check, Compile, Errors, Settings } from './typebox.ts';
 
 export interface SchemaCheck<T = unknown> {
@@ -11,6 +12,8 @@ export interface SchemaCheck<T = unknown> {
    * last items are not validated.
    */
   readonly errors: (value: unknown, max?: number) => readonly TLocalizedValidationError[];
+  /** Returns at most `max` arrays that are longer than the schema allows, whatever their items are. */
+  readonly oversizedArrays: (value: unknown, max: number) => Problem[];
 }
 
 const DEFAULT_ERRORS_MAX = 8;
@@ -34,6 +37,14 @@ export const schemaCheck = <S extends TSchema>(schema: S): SchemaCheck<Static<S>
       return validate(value);
     },
     errors: (value, max = DEFAULT_ERRORS_MAX) => findErrors(schema, value, max),
+    oversizedArrays: (value, max) =>
+      findOversizedArrays(Object(value), schema)
+        .take(max)
+        .map(({ path, maxItems }) => ({
+          path,
+          message: `must not have more than ${maxItems} items`,
+        }))
+        .toArray(),
   };
 };
 

@@ -15,6 +15,25 @@ interface Shape {
   readonly additionalProperties?: unknown;
 }
 
+/** Yields each array that exceeds its `maxItems`, without visiting its items. Skips unions. */
+export function* findOversizedArrays(
+  value: object,
+  { items, maxItems = Number.POSITIVE_INFINITY, properties, patternProperties = {} }: Shape,
+  path: readonly (string | number)[] = [],
+): Generator<{ path: readonly (string | number)[]; maxItems: number }> {
+  if (Array.isArray(value) && value.length > maxItems) return yield { path, maxItems };
+  const [valueSchema] = Object.values(patternProperties);
+  const keys = Array.isArray(value)
+    ? value.keys()
+    : Object.keys(properties ?? (valueSchema ? value : {}));
+  for (const key of keys) {
+    const child: unknown = Reflect.get(value, key);
+    const schema = typeof key === 'number' ? items : (properties?.[key] ?? valueSchema);
+    if (typeof child === 'object' && child !== null && schema && !Array.isArray(schema))
+      yield* findOversizedArrays(child, schema, [...path, key]);
+  }
+}
+
 /** Below this length, compiling a validator for the items takes longer than it saves. */
 const LONG_ARRAY_LENGTH = 50;
 

@@ -274,10 +274,10 @@ const ERRORS_MAX = 1000;
  * Returns the schema errors as readable problems, and the JSON pointers of all values with the
  * wrong type.
  */
-export const findSchemaProblems = (
-  value: unknown,
-  validator: Pick<SchemaCheck, 'errors'> = districtValidator,
-) => {
+export const findSchemaProblems = (value: unknown, validator: SchemaCheck = districtValidator) => {
+  // TypeBox lists the errors of the items first, which would hide the limit and take seconds.
+  const oversized = validator.oversizedArrays(value, ERRORS_MAX);
+  if (oversized.length > 0) return { problems: oversized, malformed: [''] };
   const problems: Problem[] = [];
   const malformed: string[] = [];
   const seen = new Set<string>();

@@ -64,7 +64,7 @@ const hostValidator = schemaCheck(
   }),
 );
 
-const assertValid = (options: object, validator: Pick<SchemaCheck, 'errors'>): void => {
+const assertValid = (options: object, validator: SchemaCheck): void => {
   const { problems } = findSchemaProblems(options, validator);
   if (problems.length > 0) throw new ConfigError(problems);
 };

@@ -93,7 +93,7 @@ test.each([
   [
     'invalid items',
     () => Array(3_000_000).fill(0),
-    { path: ['links', 0], message: 'must be object' },
+    { path: ['links'], message: 'must not have more than 10000 items' },
   ],
   [
     'valid items followed by an invalid one',
@@ -108,6 +108,16 @@ test.each([
   expect(process.cpuUsage(before).user / 1000).toBeLessThan(3_000);
   const problems = 'problems' in result ? result.problems : [];
   expect(problems[0]).toEqual(cause);
+});
+
+test('errors in the entries of a nested list do not hide its limit', () => {
+  const valid = JSON.parse(readFileSync(district({}), 'utf8'));
+  const intersections = [{ ...valid.intersections[0], groups: Array(4_000).fill({}) }];
+  expect(checkDistrict({ ...valid, intersections })).toEqual({
+    problems: [
+      { path: ['intersections', 0, 'groups'], message: 'must not have more than 64 items' },
+    ],
+  });
 });
 
 test('a plan file that the nodes could not share is rejected when it is read', () => {
