@@ -124,6 +124,12 @@ const HEAD_BYTES = 64 * 1024;
 export const decodeHead = (head: Uint8Array): string =>
   new TextDecoder(detectUtf16(head)).decode(head.subarray(0, HEAD_BYTES), { stream: true });
 
+/** Matches a line with words in angle brackets, above a line that starts with no tag. */
+const BRACKETED_TITLE = /^\s*<[^<>=?!]*>[^<\r\n]*[\r\n]\s*[^<\s]/;
+
+/** True if a text starts like XML, and not merely with a title such as `<Main St> log`. */
+export const isXml = (head: string): boolean => /^\s*</.test(head) && !BRACKETED_TITLE.test(head);
+
 /** Returns the cause and the remedy if the start of a file shows that it cannot be decoded. */
 export const describeUndecodable = (head: Uint8Array): string | undefined => {
   const workbook = describeWorkbook(head);

@@ -2,7 +2,7 @@
  * Recognises the kind of a file from its first bytes, for the command line and the web UI. It does
  * not validate the file, and it uses no file system, so that it also runs in a browser.
  */
-import { decodeHead, describeWorkbook } from '../../protocol/input-text.ts';
+import { decodeHead, describeWorkbook, isXml } from '../../protocol/input-text.ts';
 import { indicatesKeyFile, listTopLevelKeys } from '../../protocol/json-keys.ts';
 import { isVolumeFile } from '../synchro/counts/volume-file.ts';
 import { isUtdf } from '../synchro/utdf/tables.ts';
@@ -100,7 +100,7 @@ export const recogniseFile = (name: string, head: Uint8Array): FileKind | undefi
 };
 
 const recogniseText = (text: string): FileKind | undefined => {
-  if (text.startsWith('<')) {
+  if (isXml(text)) {
     const root = /<([A-Za-z][\w.:-]*)/.exec(text.replace(/<!--[\s\S]*?(-->|$)/g, ''))?.[1];
     return matchText(XML_ROOTS, root ?? '');
   }

@@ -54,7 +54,7 @@ export const createCellEditor = (text: string, tables: Tables) => {
       const cells = columns.map((column, k) =>
         OWNER_COLUMNS.includes(column) ? (fields[k] ?? '') : format(values.get(column)),
       );
-      appendTo(added, at, cells.with(0, record).join(separator));
+      appendTo(added, at, cells.with(columns.indexOf('recordname'), record).join(separator));
     },
     toText: (): string =>
       parts.map((part, at) => [part, ...(added.get(at) ?? [])].join(lineBreak)).join(''),

@@ -1,5 +1,10 @@
 /** Detects the format of a file from its content. File extensions such as `.dat` are ambiguous. */
-import { decodeHead, describeWorkbook } from '../../../protocol/input-text.ts';
+import {
+  decodeHead,
+  describeUndecodable,
+  describeWorkbook,
+  isXml,
+} from '../../../protocol/input-text.ts';
 import { LogError } from '../log-error.ts';
 import { readCsvTable } from './csv-table.ts';
 import { HEADER_BYTES_MAX, isEconolite, readEconoliteLog } from './econolite-log.ts';
@@ -26,7 +31,7 @@ export const detectLogFormat = async (source: LogSource): Promise<Format<LogRead
   // Accept an empty file, because a power failure can leave one among hundreds of valid files.
   if (head.length === 0) return { name: 'an empty file', read: async function* () {} };
   if (isJournal(text)) return { name: 'a Greenwave journal', read: readJournalLog };
-  if (/^\s*</.test(text) && isText(text)) {
+  if (isXml(text) && isText(text)) {
     const read = createTableLogReader(readMaxtimeTable, 'monthFirst');
     return { name: 'MAXTIME XML', read };
   }
@@ -35,14 +40,22 @@ export const detectLogFormat = async (source: LogSource): Promise<Format<LogRead
   }
   const table = findTableFormat(head);
   if (table) return { name: table.name, read: createTableLogReader(table.read) };
-  throw new LogError(`${source.name} has an unknown format; export it as ${SUPPORTED_FORMATS}`);
+  throw createFormatError(source, head, SUPPORTED_FORMATS);
 };
 
 /** Returns the format of a detector table. Throws `LogError` if the format is not supported. */
 export const detectTableFormat = async (source: LogSource): Promise<Format<TableReader>> => {
-  const table = findTableFormat(await readHead(source));
+  const head = await readHead(source);
+  const table = findTableFormat(head);
   if (table) return table;
-  throw new LogError(`${source.name} has an unknown format; export it as CSV, JSON or Parquet`);
+  throw createFormatError(source, head, 'CSV, JSON or Parquet');
+};
+
+const createFormatError = ({ name }: LogSource, head: Uint8Array, formats: string): LogError => {
+  const problem = describeUndecodable(head);
+  return new LogError(
+    problem ? `${name}: ${problem}` : `${name} has an unknown format; export it as ${formats}`,
+  );
 };
 
 /** Reads the first bytes of a file. Throws `LogError` if the file is a workbook. */

@@ -16,6 +16,7 @@ import { isStreetMap } from '../../import/map-format.ts';
 import { readControllers } from '../utdf/controller-reader.ts';
 import { listingAllDefects } from '../utdf/defects.ts';
 import { isUtdf, readTables, SynchroError, type Tables } from '../utdf/tables.ts';
+import { createEmptyFileError } from '../utdf/utdf-decoding.ts';
 import { readUtdfText } from '../utdf/utdf-text.ts';
 import { chooseLaterSignals, chooseSignals, keepSignals } from './chosen-signals.ts';
 import { importFileTables } from './import-utdf.ts';
@@ -130,13 +131,14 @@ export const assertPlanOptions = ({ plan, planFiles = [] }: SynchroImportOptions
   );
 };
 
-/** Detects a UTDF file by its content. Throws `OperatorError` if the file cannot be read. */
+/** Detects a UTDF file by its content. Throws `OperatorError` if it is empty or unreadable. */
 export const isUtdfFile = (file: string): Promise<boolean> =>
-  withImportErrors(
-    file,
-    [],
-    async () => !(await isStreetMap(file)) && isUtdf(await readFirstChunk(file)),
-  );
+  withImportErrors(file, [SynchroError], async () => {
+    if (await isStreetMap(file)) return false;
+    const head = await readFirstChunk(file);
+    if (head === '') throw createEmptyFileError();
+    return isUtdf(head);
+  });
 
 /** Creates the error for a multi-file import that includes a file that is not in UTDF format. */
 export const notUtdfError = (file: string): OperatorError =>

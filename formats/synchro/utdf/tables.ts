@@ -1,7 +1,7 @@
 /**
  * Parses the tables of a UTDF file, Synchro's format for street networks and signal timing. The
  * parser also accepts files saved by spreadsheets: any separator, decimal commas, titles, empty
- * lines and any letter case.
+ * lines and columns, and any letter case.
  */
 
 import { appendTo } from '../../../protocol/collections.ts';
@@ -69,6 +69,8 @@ export interface Tables {
 
 const REQUIRED_TABLES = ['nodes', 'links', 'lanes', 'timeplans', 'phases'] as const;
 const SEPARATOR = /record\s*name["']?\s*([,;\t|])/i;
+/** Matches the empty columns to the left of the tables. */
+const MARGIN = /^([,;\t|"]*)record\s*name/im;
 /** Matches the header of a single-table UTDF file, such as Timing.csv. */
 const SINGLE_TABLE = /^"?(planid|intid)"?[,;\t]/im;
 
@@ -81,14 +83,15 @@ export const isUtdf = (head: string): boolean => SEPARATOR.test(head) || SINGLE_
  */
 export const readTables = (text: string, requestedPlan?: string, onLine?: ReportLine): Tables => {
   const separator = SEPARATOR.exec(text)?.[1] ?? ',';
+  const firstColumn = (MARGIN.exec(text)?.[1] ?? '').split(separator).length - 1;
   const tables = new Map<string, Table>();
   let table: Table | undefined;
   for (const { record, fields } of readRows(text, separator, onLine)) {
-    const [first = ''] = fields;
+    const first = fields[firstColumn] ?? '';
     const title = /^\[(.*)\]$/.exec(first)?.[1];
     if (title !== undefined) {
       // Some files repeat a table for each timing plan, so tables with the same title are merged.
-      table = tables.get(normaliseName(title)) ?? new Table();
+      table = tables.get(normaliseName(title)) ?? new Table(firstColumn);
       table.startSection();
       tables.set(normaliseName(title), table);
     } else if (first !== '') table?.add(fields, separator, record);
@@ -169,6 +172,11 @@ class Table {
   headerWithoutIds: number | undefined;
   #columns: readonly string[] | undefined;
   #headings: readonly string[] = [];
+  readonly #firstColumn: number;
+
+  constructor(firstColumn: number) {
+    this.#firstColumn = firstColumn;
+  }
 
   get plans(): string[] {
     return [...this.#records.keys()].filter((plan) => plan !== undefined);
@@ -180,14 +188,15 @@ class Table {
   }
 
   add(fields: readonly string[], separator: string, { text, line }: CsvRecord): void {
+    const name = normaliseName(fields[this.#firstColumn] ?? '');
     if (!this.#columns) {
       const names = fields.map(normaliseName);
-      if (names[0] === 'recordname' || names[0] === 'intid') this.#columns = names;
+      if (name === 'recordname' || name === 'intid') this.#columns = names;
       if (this.#columns && !names.includes('intid')) this.headerWithoutIds ??= line;
       this.#headings = fields;
       return;
     }
-    const hasIds = ID_RECORD.test(normaliseName(fields[0] ?? ''));
+    const hasIds = ID_RECORD.test(name);
     const row = new Map<string, string>();
     const columns = this.#columns;
     const dropped: RowLocation['dropped'][number][] = [];
@@ -218,10 +227,10 @@ class Table {
     const node = row.get('intid') ?? '';
     // A note below a table belongs to no node.
     if (node === '' && row.size <= 1 && this.#columns.includes('intid')) return;
-    if (this.#columns[0] === 'intid') this.rows.set(node, row);
+    if (this.#columns[this.#firstColumn] === 'intid') this.rows.set(node, row);
     else {
       const plan = row.get('planid');
-      appendTo(this.#records, plan, { node, name: normaliseName(fields[0] ?? ''), row });
+      appendTo(this.#records, plan, { node, name, row });
     }
   }
 

@@ -15,6 +15,9 @@ const REMEDY = 'check that this is the right file, or export fewer signals or da
 /** All code pages have the same line breaks, so the choice can wait for the names of the whole file. */
 const ANY_CODE_PAGE = 'windows-1252';
 
+export const createEmptyFileError = (): SynchroError =>
+  new SynchroError('the file is empty; check that this is the right file');
+
 export interface UtdfText {
   /** Can be read once. Only the bytes are held, which do not enlarge the JavaScript heap. */
   readonly chunks: Iterable<string>;
@@ -35,6 +38,7 @@ export const decodeUtdf = async (
   const decoder = new InputDecoder(() => ANY_CODE_PAGE);
   const splitter = new LineSplitter(ROW_LENGTH_MAX, createLineError);
   const content = new ByteList();
+  let isEmpty = true;
   try {
     for await (const bytes of chunks) {
       if (content.length + bytes.length > UTDF_BYTES_MAX) {
@@ -42,7 +46,9 @@ export const decodeUtdf = async (
           `the file exceeds the limit of ${UTDF_BYTES_MAX / MEGABYTE} MB; ${REMEDY}`,
         );
       }
-      const { first, lines } = splitter.write(decoder.write(bytes));
+      const text = decoder.write(bytes);
+      isEmpty &&= text.trim() === '';
+      const { first, lines } = splitter.write(text);
       if (first + lines.length - 1 > UTDF_LINES_MAX) {
         throw new SynchroError(
           `the file exceeds the limit of ${UTDF_LINES_MAX.toLocaleString('en')} lines; ${REMEDY}`,
@@ -50,7 +56,7 @@ export const decodeUtdf = async (
       }
       content.append(bytes);
     }
-    decoder.end();
+    if (decoder.end() === '' && isEmpty) throw createEmptyFileError();
     const encoding =
       decoder.encoding === ANY_CODE_PAGE ? detectCodePage(content.bytes, warn) : decoder.encoding;
     return { chunks: decodeChunks(content.bytes, encoding), encoding };

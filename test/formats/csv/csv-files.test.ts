@@ -8,7 +8,7 @@ import { afterAll, expect, test } from 'vitest';
 import { formatCsv } from '../../../formats/csv/csv-text.ts';
 import { readRecords, splitRecord, splitRecords } from '../../../formats/csv/records.ts';
 import { createCellEditor } from '../../../formats/synchro/cell-editor.ts';
-import { importSynchro } from '../../../formats/synchro/import/import-synchro.ts';
+import { importSynchro, isUtdfFile } from '../../../formats/synchro/import/import-synchro.ts';
 import { readSynchroInput } from '../../../formats/synchro/synchro-input.ts';
 import { createLineError, readTables } from '../../../formats/synchro/utdf/tables.ts';
 import { decodeUtdf, decodeUtdfText } from '../../../formats/synchro/utdf/utdf-decoding.ts';
@@ -64,6 +64,12 @@ test.each([
   await expect(importSynchro(file, { street: [name] })).rejects.toThrow(
     `the file has ${misread}; if a name is misspelt, save the file as UTF-8`,
   );
+});
+
+test('an empty file is called empty, whatever its name is', async () => {
+  const file = join(folder, 'empty.txt');
+  writeFileSync(file, '');
+  await expect(isUtdfFile(file)).rejects.toThrow('empty.txt: the file is empty');
 });
 
 test('the names of all chunks decide the code page', async () => {

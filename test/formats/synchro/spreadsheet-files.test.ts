@@ -1,9 +1,14 @@
 /** A Synchro file that a spreadsheet saved gives the result of the clean file, or names the cause. */
 import { readFileSync } from 'node:fs';
+import { Readable } from 'node:stream';
 import { describe, expect, test } from 'vitest';
+import { recogniseFile } from '../../../formats/file-kinds/file-kinds.ts';
+import { createCellEditor } from '../../../formats/synchro/cell-editor.ts';
 import { parseVolumeFile } from '../../../formats/synchro/counts/volume-file.ts';
 import { importUtdf } from '../../../formats/synchro/import/import-utdf.ts';
 import { parseSynchroInput } from '../../../formats/synchro/synchro-input.ts';
+import { readTables } from '../../../formats/synchro/utdf/tables.ts';
+import { decodeUtdf } from '../../../formats/synchro/utdf/utdf-decoding.ts';
 
 const CLEAN = readFileSync('examples/two-signals/UTDF.csv', 'utf8');
 const SEMICOLONS = CLEAN.replaceAll(',', ';');
@@ -68,4 +73,32 @@ describe('two stray quotes', () => {
     const note = '"Counted by Smith, Jones,\nand Lee, in May"';
     expect(importText(`${note},,\n${CLEAN}`)).toEqual(importText(CLEAN));
   });
+});
+
+describe.each([',', ',,', '"",'])('a file whose rows start with %s', (margin) => {
+  const indent = (text: string) => text.replace(/^(?=.)/gm, margin);
+
+  test('gives the same district', () => {
+    expect(importText(indent(CLEAN))).toEqual(importText(CLEAN));
+  });
+
+  test('keeps its empty columns in edited and added rows', () => {
+    const edit = (text: string) => {
+      const tables = readTables(text);
+      const editor = createCellEditor(text, tables);
+      const row = tables.timeplans.get('1')?.get('offset') ?? new Map();
+      editor.write(row, 'data', 7);
+      editor.add(row, 'Master', new Map([['data', 1]]));
+      return editor.toText().replaceAll('"', '');
+    };
+    expect(edit(indent(CLEAN))).toBe(indent(edit(CLEAN)).replaceAll('"', ''));
+  });
+});
+
+test.each(['', '\ufeff', '\r\n'])('a file with the content %j is called empty', async (text) => {
+  await expect(decodeUtdf(Readable.from([Buffer.from(text)]))).rejects.toThrow('the file is empty');
+});
+
+test('a title in angle brackets is not taken for XML', () => {
+  expect(recogniseFile('a.csv', Buffer.from(`<Main St> model\n${CLEAN}`))).toBe('synchro');
 });

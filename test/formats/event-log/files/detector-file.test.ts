@@ -57,6 +57,7 @@ test.each([
     'DeviceId,Phase,Function,Parameter,Note\n12,2,Advance,1,"\n12,2,Advance,2,"\n',
     /:2 has a quote that joins the rows up to the quote in line 3; /,
   ],
+  ['D\0\0\0e\0\0\0', /detectors: unsupported encoding \(UTF-32\); save the file as UTF-8/],
   ['PK\x03\x04', /detectors is a workbook or a zip archive; save the sheet as CSV/],
   ['{"DeviceId": 12\n', /detectors is not valid JSON: /],
   ['[null]', /has no field Phase, Function, Parameter/],

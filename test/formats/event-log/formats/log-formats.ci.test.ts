@@ -1,6 +1,7 @@
 /** Every log format yields the same events, even if the file is truncated or badly exported. */
 import { readFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
+import iconv from 'iconv-lite';
 import { describe, expect, test } from 'vitest';
 import type { LogEvent } from '../../../../formats/event-log/log-event.ts';
 import { asCsv, asEconolite, asEconoliteZ, asMaxtimeXml } from '../log-writers.ts';
@@ -25,6 +26,8 @@ const parquet = (name: string) => readFileSync(new URL(`${name}.parquet`, import
 
 test.each<[string, string | Uint8Array]>([
   ['CSV', CSV],
+  ['CSV with the title <Main St> log', `<Main St> log\n${CSV}`],
+  ['CSV with the title <Main>', `<Main>\n${CSV}`],
   ['Econolite .dat', asEconolite(BEGIN, EVENTS)],
   ['Econolite .datZ', asEconoliteZ(BEGIN, EVENTS)],
   ['MAXTIME XML', asMaxtimeXml(EVENTS)],
@@ -242,6 +245,12 @@ describe('an unreadable file is rejected with the location, the cause and a reme
       CSV.replace('\n', ',Note\n').replace(/,5$/gm, ',5,"'),
       /^log:3 has a quote that joins the rows up to the quote in line 4; /,
     ],
+    [
+      'UTF-32LE',
+      iconv.encode(CSV, 'utf-32le', { addBOM: true }),
+      /^log: unsupported encoding \(UTF-32\); /,
+    ],
+    ['UTF-32BE', iconv.encode(CSV, 'utf-32be'), /^log: unsupported encoding \(UTF-32\); /],
     [
       'malformed XML',
       '<a><Event</a>',
