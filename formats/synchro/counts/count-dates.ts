@@ -7,7 +7,7 @@ import { formatList } from '../../../protocol/list-text.ts';
 import { SynchroError } from '../utdf/tables.ts';
 
 export interface CountDay {
-  /** The date as the file spells it. */
+  /** The date as the file spells it, or `iso` for a spreadsheet's serial number. */
   readonly date: string;
   /** Such as `2026-10-13`. Undefined if the text is no date. */
   readonly iso: string | undefined;
@@ -24,6 +24,7 @@ const MONTHS =
     ' ',
   );
 export const DAY_MS = 86_400_000;
+const SERIAL_NUMBER = /^[3-6]\d{4}$/;
 /** The day 0 of a spreadsheet's serial numbers. */
 const SERIAL_EPOCH_MS = Date.UTC(1899, 11, 30);
 
@@ -38,7 +39,7 @@ const toDate = (year: number, month: number, day: number): Date | undefined => {
 
 /** Returns the date with the month first and with the day first. Often only one of them exists. */
 const listReadings = (text: string): (Date | undefined)[] => {
-  if (/^[3-6]\d{4}$/.test(text)) return [new Date(SERIAL_EPOCH_MS + Number(text) * DAY_MS)];
+  if (SERIAL_NUMBER.test(text)) return [new Date(SERIAL_EPOCH_MS + Number(text) * DAY_MS)];
   const parts = text.replace(/^(\d{4})(\d\d)(\d\d)$/, '$1-$2-$3').match(/\d+/g) ?? [];
   const [first = 0, second = 0, third] = parts.map(Number);
   const month = (text.match(/[a-z]+/gi) ?? [])
@@ -90,12 +91,9 @@ export const createDateReader = (dates: Iterable<string>): DateReader => {
     const reading = isAmbiguous(readings)
       ? ` (${day.getUTCDate()} ${MONTHS[day.getUTCMonth()]})`
       : '';
-    return {
-      date,
-      iso: day.toISOString().slice(0, 10),
-      weekday,
-      label: `${weekday} ${date}${reading}`,
-    };
+    const iso = day.toISOString().slice(0, 10);
+    const shown = SERIAL_NUMBER.test(date) ? iso : date;
+    return { date: shown, iso, weekday, label: `${weekday} ${shown}${reading}` };
   };
   const known = new Map<string, CountDay>();
   return (date) => {

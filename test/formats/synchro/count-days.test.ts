@@ -62,6 +62,7 @@ describe('dates', () => {
     [['3/4/2026'], 'Wednesday 3/4/2026 (4 March)'],
     [['3/4/2026', '13/4/2026'], 'Friday 3/4/2026 (3 April)'],
     [['2/30/2026'], '2/30/2026'],
+    [['46308'], 'Tuesday 2026-10-13'],
   ])('the first of %j is named %s', (dates, label) => {
     expect(dates.map(createDateReader(dates))[0]?.label).toBe(label);
   });
