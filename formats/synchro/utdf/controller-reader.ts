@@ -99,7 +99,7 @@ export const readController = (tables: Tables, id: string, warn: Warn): Controll
   );
   const timing = { control, cycleS: statedCycleS, phases: stated, referencePhases };
   const { cycleS, phases } = hasStarts ? timing : deriveStarts(timing, cells);
-  if (control === 'actuated') warnAboutMaxGreens(tables, { id, phases, hasStarts }, warn);
+  warnAboutMaxGreens(tables, { id, control, phases, hasStarts }, warn);
   if (control === 'coordinated' && referencePhases.length === 0) {
     cells.warn(
       `has Reference Phase ${packed}, which has no timing,`,
@@ -112,13 +112,22 @@ export const readController = (tables: Tables, id: string, warn: Warn): Controll
   return { id, nodes, control, cycleS, offsetS, referencePhases, phases, movements };
 };
 
+/** Synchro rounds `MaxGreen` and the phase times of a fixed cycle separately. */
+const SPLIT_ROUNDING_S = 1;
+
 /**
- * A free-running phase may use its whole split, so its `MaxGreen` is lost if the split says
- * otherwise: because `Start` and `End` state it, or because both rings must reach the barrier.
+ * A `MaxGreen` is lost if the split says otherwise: because `Start` and `End` state it, or because
+ * both free-running rings must reach the barrier. Synchro itself writes such stale values, so the
+ * reader cannot tell which row was edited.
  */
 const warnAboutMaxGreens = (
   tables: Tables,
-  { id, phases, hasStarts }: Pick<Controller, 'id' | 'phases'> & { readonly hasStarts: boolean },
+  {
+    id,
+    control,
+    phases,
+    hasStarts,
+  }: Pick<Controller, 'id' | 'control' | 'phases'> & { readonly hasStarts: boolean },
   warn: Warn,
 ): void => {
   const cause = hasStarts ? 'Start and End take precedence' : 'the other ring is longer';
@@ -126,8 +135,15 @@ const warnAboutMaxGreens = (
     const cells = readPhaseCells(tables, { id, number: phase.number }, warn);
     const greenS = roundToMs(phase.splitS - changeOf(phase));
     const statedS = cells.optional('MaxGreen', CYCLE_TIME_S) ?? greenS;
-    if (roundToMs(Math.abs(statedS - greenS)) > ROUNDING_S)
+    const lostS = roundToMs(Math.abs(statedS - greenS));
+    if (control === 'actuated' && lostS > ROUNDING_S) {
       cells.warn(`has MaxGreen ${statedS}`, `its maximum green is ${greenS} s, because ${cause}`);
+    } else if (lostS > SPLIT_ROUNDING_S) {
+      cells.warn(
+        `has MaxGreen ${statedS}, but ${greenS} s of green between Start and End`,
+        `its existing split is taken as ${phase.splitS} s`,
+      );
+    }
   }
 };
 

@@ -14,7 +14,7 @@ import {
 import type { Tables } from '../../../formats/synchro/utdf/tables.ts';
 import { roundToMs } from '../../../protocol/arithmetic.ts';
 import { phaseNumbersOf } from '../analysis/capacity-profiles.ts';
-import { isActuated, runsFree, type Signal } from '../analysis/network.ts';
+import { isActuated, type Signal } from '../analysis/network.ts';
 import { findUncountedGroups } from '../analysis/volume-checks.ts';
 import { estimateCrossingS } from './unstated-crossings.ts';
 
@@ -36,9 +36,6 @@ export interface SplitLimit {
 }
 
 const DURATION_S = { min: 0, max: 600 };
-const MAX_GREEN_S = { min: -1200, max: 1200 };
-/** Synchro rounds `MaxGreen` and the phase times separately. */
-const ROUNDING_S = 1;
 
 export interface SplitOptions {
   /** Raises the minimum green of every phase that serves vehicles. */
@@ -64,15 +61,6 @@ export const computeSplitLimits = (
   return controller.phases.map((phase) => {
     const { number, splitS } = phase;
     const cells = readPhaseCells(tables, { id: controller.id, number }, warn);
-    const greenS = roundToMs(splitS - changeOf(phase));
-    const maxGreenS = cells.optional('MaxGreen', MAX_GREEN_S) ?? greenS;
-    // The reader has already warned of the maximum greens of a free-running controller.
-    if (!runsFree(controller) && roundToMs(Math.abs(maxGreenS - greenS)) > ROUNDING_S) {
-      cells.warn(
-        `has MaxGreen ${maxGreenS}, but ${greenS} s of green between Start and End`,
-        `its existing split is taken as ${splitS} s`,
-      );
-    }
     const own = lamps.filter((one) => timingPhasesOf(one).includes(number));
     const hasVehicles = own.some(({ movements }) => movements.length > 0);
     const shortestGreenS = Math.max(phase.minGreenS, hasVehicles ? minGreenS : 0);

@@ -185,7 +185,7 @@ test('a free plan is lengthened for a crossing on recall, with a warning', () =>
 });
 
 test('a selected plan is imported alone', () => {
-  const text = withEvening(...HALF_CYCLE);
+  const text = withEvening(...HALF_CYCLE, 'MaxGreen,2,20,15');
   const { district, warnings } = importUtdf(text, { name: 'main', plan: 'pm' });
   expect(district.plans?.map(({ id }) => id)).toEqual(['PM']);
   expect(district.intersections[1]?.programs?.[0]?.timetable?.cycleS).toBe(45);

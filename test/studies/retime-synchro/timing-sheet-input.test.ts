@@ -39,6 +39,13 @@ test('a number that a spreadsheet turned into a date is named', () => {
 
 const night = readFileSync('examples/corridor/night.csv', 'utf8');
 
+test('a signal with a fixed cycle warns of a MaxGreen that Start and End contradict', () => {
+  const text = withRows('Control Type,2,0').replace(/^MaxGreen,2,[\d.]+/m, 'MaxGreen,2,11');
+  const messages: string[] = [];
+  readControllers(readTables(text), ({ message }) => messages.push(message));
+  expect(messages).toEqual([expect.stringMatching(/MaxGreen 11, but .* between Start and End/)]);
+});
+
 test.each([
   ['rings of equal length', night, []],
   [
