@@ -187,6 +187,7 @@ export const readSynchroInput = async (
   const nodes = input.controllers.flatMap((one) => (input.ids.includes(one.id) ? one.nodes : []));
   const files: VolumeFile[] = [];
   for (const name of counts) {
+    onProgress?.(`reading ${name}`);
     const onLine = createLineReporter(name, onProgress);
     const parse = async () => parseVolumeFile(await readUtdfChunks(name), nodes, name, onLine);
     files.push(await withImportErrors(name, [SynchroError], parse));

@@ -48,7 +48,7 @@ export const openDetectorFile = async (
     const detectors = toDetectors(table, { devices: new Set(logs.keys()), channels }, reporter);
     const content = describeContent(detectors, logs);
     onInfo?.([`${path}: read as ${table.format}`, ...phrases, ...content].join('; '));
-    for (const warning of listWarnings(detectors, logs)) note(`${path} ${warning}`);
+    for (const warning of listWarnings(detectors, logs, onProgress)) note(`${path} ${warning}`);
     return detectors;
   };
   return {
@@ -71,7 +71,11 @@ const describeContent = (detectors: readonly Detector[], logs: Logs): string[] =
   ];
 };
 
-const listWarnings = (detectors: readonly Detector[], logs: Logs): string[] => {
+const listWarnings = (
+  detectors: readonly Detector[],
+  logs: Logs,
+  onProgress?: ReportActivity,
+): string[] => {
   const own = detectors.filter(({ device }) => logs.has(device));
   if (own.length === 0) return [];
   const configured = new Set(own.map(({ device }) => device));
@@ -86,17 +90,19 @@ const listWarnings = (detectors: readonly Detector[], logs: Logs): string[] => {
         'measures that require detectors are skipped for those devices',
     unused.length > 0 &&
       `lists ${formatCount(unused.length, 'detector')} with a function that no measure uses ` +
-        `(${formatDistinct(unused.map(({ purpose }) => quote(purpose)))}): ${formatDetectors(unused)}; ` +
+        `(${formatDistinct(unused.map(({ purpose }) => quote(purpose)))}): ${formatDetectors(unused, onProgress)}; ` +
         `the measures use ${PURPOSES.join(', ')}`,
-    silent.length > 0 && `lists detectors that never occur in the logs: ${formatDetectors(silent)}`,
+    silent.length > 0 &&
+      `lists detectors that never occur in the logs: ${formatDetectors(silent, onProgress)}`,
     neverGreen.length > 0 &&
-      `lists detectors whose phase is never green in the logs: ${formatDetectors(neverGreen)}`,
+      `lists detectors whose phase is never green in the logs: ${formatDetectors(neverGreen, onProgress)}`,
   ].filter((warning) => warning !== false);
 };
 
-const formatDetectors = (detectors: readonly Detector[]): string =>
+const formatDetectors = (detectors: readonly Detector[], onProgress?: ReportActivity): string =>
   formatDistinct(
-    detectors.map(
-      ({ device, channel, phase }) => `channel ${channel} of ${device} (phase ${phase})`,
-    ),
+    detectors.values().map(({ device, channel, phase }) => {
+      onProgress?.('comparing the detectors with the logs');
+      return `channel ${channel} of ${device} (phase ${phase})`;
+    }),
   );

@@ -297,7 +297,9 @@ export const describeAmbiguity = (
   value: number | undefined,
   { min, max } = { min: 0, max: Number.POSITIVE_INFINITY },
 ): string | undefined => {
-  if (value === undefined || Math.abs(value) >= 1000 || !ONE_GROUP.test(cell)) return undefined;
+  // Nearly all of the 17 million cells of a year of counts are too short to match.
+  if (cell.length < '1.000'.length || !ONE_GROUP.test(cell)) return undefined;
+  if (value === undefined || Math.abs(value) >= 1000) return undefined;
   const thousands = Math.round(1000 * value);
   if (thousands < min || thousands > max) return undefined;
   return `“${cell}” with an ambiguous thousands separator (write ${thousands}, or fewer decimals)`;

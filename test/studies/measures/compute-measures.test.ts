@@ -1,6 +1,8 @@
 /** `computeMeasures` validates its options, and reports skipped measures through its callback. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { computeMeasures, type MeasureOptions, OperatorError } from '../../../library/event-log.ts';
 import { computeMeasureBatches } from '../../../studies/measures/compute-measures.ts';
 import { ROOT } from '../../source-text.ts';
@@ -36,4 +38,14 @@ test('reading a detector table reports its progress', async () => {
     'reading the logs',
     expect.stringMatching(/^checking .*detectors.csv:2$/),
   ]);
+});
+
+test('listing the detectors of a warning reports its progress', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'greenwave-measures-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const detectorFile = join(folder, 'detectors.csv');
+  writeFileSync(detectorFile, 'DeviceId,Phase,Function,Parameter\n12,2,Advance,200\n');
+  const activities: string[] = [];
+  await computeMeasureBatches([log], { detectorFile }, (one) => activities.push(one));
+  expect(activities.at(-1)).toBe('comparing the detectors with the logs');
 });
