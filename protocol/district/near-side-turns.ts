@@ -46,8 +46,8 @@ const waitsFor = (layout: TurnLayout, turn: string, other: string): boolean => {
   );
 };
 
-/** Returns the pairs [turn, oncoming] in which a far-side turn waits for a near-side turn. */
-export const findNearSidePairs = (layout: TurnLayout): GroupPair[] => {
+/** Returns the pairs [turn, oncoming] of a far-side and a near-side turn into the same street. */
+const listMergingTurns = (layout: TurnLayout): GroupPair[] => {
   const nearSide = findDrivingSide(layout);
   const farSide = nearSide === 'right' ? 'left' : 'right';
   const entersSameStreet = (turn: Group, other: Group) =>
@@ -61,8 +61,31 @@ export const findNearSidePairs = (layout: TurnLayout): GroupPair[] => {
   return vehicles.flatMap((turn) =>
     vehicles
       .filter((other) => other !== turn && entersSameStreet(turn, other))
-      .filter((other) => waitsFor(layout, turn.id, other.id))
       .map((other): GroupPair => [turn.id, other.id]),
+  );
+};
+
+/** Returns the pairs [turn, oncoming] in which a far-side turn waits for a near-side turn. */
+export const findNearSidePairs = (layout: TurnLayout): GroupPair[] =>
+  listMergingTurns(layout).filter(([turn, other]) => waitsFor(layout, turn, other));
+
+/**
+ * Returns the pairs [through, oncoming] in which a far-side turn shares the circular green of its
+ * through traffic, and gives way by law to a near-side turn that has a signal of its own.
+ */
+export const findSharedGreenPairs = (layout: TurnLayout): GroupPair[] => {
+  const { groups, stages, adaptiveStages = [] } = layout;
+  const hasThrough = (id: string) =>
+    groups.some(
+      (one) => one.id === id && one.movements?.some(({ direction }) => direction === 's'),
+    );
+  return listMergingTurns(layout).filter(
+    ([turn, other]) =>
+      hasThrough(turn) &&
+      !hasThrough(other) &&
+      [...stages, ...adaptiveStages].some(
+        ({ green, permissive }) => green.includes(turn) && permissive?.includes(other),
+      ),
   );
 };
 

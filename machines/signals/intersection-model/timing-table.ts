@@ -4,7 +4,10 @@
  */
 import { conflictsOf } from '../../../protocol/district/check-intersection.ts';
 import type { Group, Intersection } from '../../../protocol/district/district.ts';
-import { findUnstatedNearSidePairs } from '../../../protocol/district/near-side-turns.ts';
+import {
+  findSharedGreenPairs,
+  findUnstatedNearSidePairs,
+} from '../../../protocol/district/near-side-turns.ts';
 import { greenGroupsOf } from '../../../protocol/district/queries.ts';
 import { circularPairsOf } from '../../../protocol/district/shared-faces.ts';
 import {
@@ -50,7 +53,7 @@ export interface TimingTable {
   readonly opposing: readonly GroupPair[];
   /** The pairs of `opposing` that may be trapped in the configured sequence. */
   readonly acceptedTraps: readonly GroupPair[];
-  /** Pairs [through, oncoming]: a five-section head repeats the through green to a turn. */
+  /** Pairs [through, oncoming]: a turn shares the through green, or a five-section head repeats it. */
   readonly circular: readonly GroupPair[];
   /** The pairs of `circular` that may not be trapped even in the configured sequence. */
   readonly unacceptedCircular: readonly GroupPair[];
@@ -110,7 +113,7 @@ export const timingTableOf = memoise((intersection: Intersection): TimingTable =
     conflicts,
     opposing,
     acceptedTraps: opposing.filter(([turn, oncoming]) => hasPair(accepted, turn, oncoming)),
-    circular: circularPairsOf(intersection, opposing),
+    circular: [...circularPairsOf(intersection, opposing), ...findSharedGreenPairs(intersection)],
     unacceptedCircular: circularPairsOf(
       intersection,
       opposing.filter(([turn, oncoming]) => !hasPair(accepted, turn, oncoming)),
