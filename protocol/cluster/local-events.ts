@@ -723,6 +723,8 @@ export const facts = {
     keepsActuation: Type.Boolean(),
     /** True if the plan lets the intersection run free. */
     runsFree: Type.Optional(Type.Boolean()),
+    /** True if only the plan's cycle limits the drivers that the ambers of a fast approach catch. */
+    needsCycle: Type.Optional(Type.Boolean()),
   }),
   /**
    * The control mode or its reason has changed. `reason` says why the intersection is not under

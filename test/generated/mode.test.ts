@@ -66,11 +66,15 @@ const events = {
   },
   'phases.assessed, hasFixedOrder true': { ...usual['phases.assessed'], hasFixedOrder: true },
   'phases.assessed, hasMispredicted true': { ...usual['phases.assessed'], hasMispredicted: true },
+  'phases.assessed, isSynced false, needsCycle true': {
+    ...usual['phases.assessed'], isSynced: false, needsCycle: true,
+  },
   'phases.assessed, lampControl lost': { ...usual['phases.assessed'], lampControl: 'lost' },
   'phases.assessed, lampControl rejected': { ...usual['phases.assessed'], lampControl: 'rejected' },
   'phases.assessed, lampControl released': { ...usual['phases.assessed'], lampControl: 'released' },
   'phases.assessed, lampControl starting': { ...usual['phases.assessed'], lampControl: 'starting' },
   'phases.assessed, lampControl waiting': { ...usual['phases.assessed'], lampControl: 'waiting' },
+  'phases.assessed, needsCycle true': { ...usual['phases.assessed'], needsCycle: true },
   'phases.assessed, orderedLamps amber': { ...usual['phases.assessed'], orderedLamps: 'amber' },
   'phases.assessed, orderedLamps dark': { ...usual['phases.assessed'], orderedLamps: 'dark' },
 };
@@ -193,6 +197,14 @@ given('a node', `
   phases.assessed, detection absent, runsFree true → interrupt.none
     says mode.changed {mode: free, reason: noSensors}
     interrupt.reason = null; reported.reason = noSensors
+  phases.assessed, needsCycle true → timing.adaptiveInCycle & limit.none & interrupt.none
+    says mode.changed {mode: adaptive}
+    greens.mode = adaptive; greens.keepsCycle = true; limit.reason = null; interrupt.reason = null;
+      reported.mode = adaptive; reported.reason = null
+  phases.assessed, isSynced false, needsCycle true → timing.adaptive & limit.none & interrupt.none
+    says mode.changed {mode: adaptive}
+    greens.mode = adaptive; greens.sensorMode = adaptive; limit.reason = null; interrupt.reason =
+      null; reported.mode = adaptive; reported.reason = null
   phases.assessed, detection absent, keepsTimetable true → timing.timetable & interrupt.none
     says mode.changed {mode: coordinated, reason: noSensors}
     greens.mode = coordinated; greens.runsProgram = true; greens.followsPlannedProgram = true;
@@ -305,6 +317,9 @@ given('a node; phases.assessed', `
     says mode.changed {mode: free, reason: noSensors}
     greens.mode = free; greens.sensorMode = null; limit.reason = noSensors; reported.mode = free;
       reported.reason = noSensors
+  phases.assessed, needsCycle true → timing.adaptiveInCycle
+    greens.sensorMode = null; greens.keepsCycle = true
+  phases.assessed, isSynced false, needsCycle true → stays
   phases.assessed, detection absent, keepsTimetable true → timing.timetable & limit.noSensors
     says mode.changed {mode: coordinated, reason: noSensors}
     greens.mode = coordinated; greens.sensorMode = null; greens.runsProgram = true;
@@ -375,6 +390,10 @@ given('a node; phases.assessed, control shared', `
     says mode.changed {mode: free, reason: noSensors}
     greens.mode = free; limit.reason = noSensors; interrupt.mode = null; interrupt.reason = null;
       reported.mode = free; reported.reason = noSensors
+  phases.assessed, needsCycle true → timing.adaptiveInCycle & interrupt.none
+    says mode.changed {mode: adaptive}
+    greens.mode = adaptive; greens.keepsCycle = true; interrupt.mode = null; interrupt.reason =
+      null; reported.mode = adaptive; reported.reason = null
   phases.assessed, detection absent, keepsTimetable true → timing.timetable & limit.noSensors & interrupt.none
     says mode.changed {mode: coordinated, reason: noSensors}
     greens.mode = coordinated; greens.runsProgram = true; greens.followsPlannedProgram = true;
@@ -423,6 +442,11 @@ given('a node; phases.assessed, control fixed', `
     says mode.changed {mode: fixed, reason: misprediction}
     greens.followsPlannedProgram = false; limit.reason = misprediction; limit.ignoresSensors =
       false; reported.reason = misprediction
+  phases.assessed, needsCycle true → timing.adaptiveInCycle & limit.none
+    says mode.changed {mode: adaptive}
+    greens.mode = adaptive; greens.runsProgram = null; greens.followsPlannedProgram = null;
+      greens.keepsCycle = true; limit.reason = null; reported.mode = adaptive; reported.reason =
+      null
 `);
 
 given('a node; phases.assessed, control actuated', `
@@ -591,6 +615,12 @@ given('a node; phases.assessed, detection absent, runsFree true', `
     says mode.changed {mode: fixed, reason: noSensors}
     greens.mode = fixed; reported.mode = fixed
   phases.assessed, detection absent, hasPlan false → stays
+`);
+
+given('a node; phases.assessed, needsCycle true', `
+  in timing.adaptiveInCycle & limit.none & interrupt.none
+  phases.assessed → timing.adaptive; greens.keepsCycle = null; greens.sensorMode = adaptive
+  phases.assessed, needsCycle true → stays
 `);
 
 given('a node; phases.assessed, detection absent, keepsTimetable true', `

@@ -40,6 +40,11 @@ export const PRIORITY_WEIGHT = 30;
 export const PEDESTRIAN_WEIGHT = 3;
 /** A transit vehicle that has not checked out is at least this far away from the stop line. */
 export const TRANSIT_ETA_S_MIN = 2;
+/**
+ * A coordinated street with `flowRatio` times the flow of all others waits for later arrivals on
+ * those. A change to them is assumed to stop it for `redS`.
+ */
+export const LATER_ARRIVALS = { flowRatio: 2, redS: 20 };
 
 // Main-street priority
 
@@ -68,6 +73,22 @@ export const LATER_AMBER_FACTOR = 0.35;
 export const AMBER_WEIGHT = { vehicles: 10, atRatio: 0.7, steepness: 8, vehiclesMax: 25 };
 /** Only this much further green saves ambers, because later ends are not among the candidates. */
 export const AMBER_SAVING_S_MAX = 24;
+/**
+ * A signal with turn phases keeps the plan's cycle from the first flow on a fast approach, and until
+ * that has fallen to the second. On Tempe's Warner Road, the planner doubled the caught drivers.
+ */
+export const BUSY_APPROACH_VPH = { from: 1200, until: 1000 };
+/**
+ * A coordinated green may yield early by `redShare` of its planned red, if the amber then meets fewer
+ * drivers by `savedShare` of the mean flow. After an earlier yield, it could return in time for a
+ * second amber.
+ */
+export const EARLY_YIELD = { redShare: 0.3, savedShare: 0.1 };
+/**
+ * Within the plan's cycle, a lane with this many vehicles is saturated, and limits the clearance hold
+ * to `holdMs`. On Tempe's Warner Road, the whole hold added a quarter to the delay.
+ */
+export const SATURATED = { vehicles: 10, holdMs: 1500 };
 
 // Free operation
 

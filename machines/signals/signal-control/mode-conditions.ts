@@ -2,6 +2,7 @@
 import type { FactOf } from '../../../protocol/cluster/event.ts';
 import { type Order, orderedLamps } from '../../../protocol/cluster/operator-orders.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
+import { needsCycle } from './actuated/kept-cycle.ts';
 import { findEstimateDefect } from './adaptive/estimate-quality.ts';
 import { type ForecastCheck, isInFallback } from './adaptive/forecast-check.ts';
 import { findRequestedStage } from './adaptive/stage-request.ts';
@@ -18,6 +19,8 @@ interface Situation extends ControllerState {
   readonly hasLostSensors: boolean;
   readonly orders: readonly Order[];
   readonly forecasts: ForecastCheck;
+  /** The result of the previous assessment. */
+  readonly conditions?: Conditions | null | undefined;
 }
 
 export const assessConditions = (situation: Situation, at: number): Conditions => {
@@ -38,6 +41,9 @@ export const assessConditions = (situation: Situation, at: number): Conditions =
     keepsTimetable: !!plannedProgramOf(intersection, plan),
     keepsActuation: keepsExistingActuation(intersection, plan),
     ...(findPlan(situation)?.free && { runsFree: true }),
+    ...(needsCycle(situation, { wasNeeded: situation.conditions?.needsCycle ?? false }) && {
+      needsCycle: true,
+    }),
   };
 };
 

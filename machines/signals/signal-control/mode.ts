@@ -24,6 +24,8 @@ export interface GreenTiming {
   readonly mode: 'external' | 'adaptive' | 'actuated' | 'coordinated' | 'fixed' | 'free';
   /** Set if sensors, not a plan, select the stages. */
   readonly sensorMode?: 'adaptive' | 'actuated';
+  /** True if adaptive control runs within the plan's cycle. */
+  readonly keepsCycle?: boolean;
   readonly runsProgram?: boolean;
   /** True if the program takes the splits and the offset of a plan that stretches it. */
   readonly followsPlannedProgram?: boolean;
@@ -98,6 +100,8 @@ export const modeMachine = setup({
     hasExternalController: and(['canAdapt', 'hasStageRequest']),
     canActuate: when((now) => prefersActuation(now) && canUseSensors(now)),
     canCoordinate: when(canCoordinate),
+    needsCycle: when(({ needsCycle = false }) => needsCycle),
+    mustKeepCycle: and(['canAdapt', 'needsCycle', 'canCoordinate']),
     runsFree: when(({ runsFree = false }) => runsFree),
     actuatesFreely: when(
       (now) => now.control === 'coordinated' && !!now.runsFree && hasEstimate(now),
@@ -195,6 +199,11 @@ export const modeMachine = setup({
             target: '.external',
           },
           {
+            description: 'Nothing reports the arrivals of a fast approach.',
+            guard: 'mustKeepCycle',
+            target: '.adaptiveInCycle',
+          },
+          {
             description: 'The traffic estimate is usable.',
             guard: 'canAdapt',
             target: '.adaptive',
@@ -228,6 +237,10 @@ export const modeMachine = setup({
         external: {
           description: 'An external controller selects the stages.',
           entry: { type: 'setTiming', params: { mode: 'external', sensorMode: 'adaptive' } },
+        },
+        adaptiveInCycle: {
+          description: 'The greens adapt within the plan’s cycle.',
+          entry: { type: 'setTiming', params: { mode: 'adaptive', keepsCycle: true } },
         },
         adaptive: {
           description: 'The planner selects the stages.',

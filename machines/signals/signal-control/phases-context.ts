@@ -140,6 +140,7 @@ export const controllerStateOf = (context: Context, at: number): ControllerState
     plan: activePlan,
     current: confirmedGreen(context, at),
     sensorMode: mode.sensorMode,
+    keepsCycle: mode.keepsCycle,
     program: mode.runsProgram ? planned || ownProgramOf(intersection) : null,
     expected: mode.ignoresSensors ? null : context.expected,
   };

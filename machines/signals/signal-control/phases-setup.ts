@@ -498,7 +498,8 @@ export const phasesSetup = setup({
       // without extension.
       if (next.step !== undefined && next.call === undefined) return;
       const isCalled = next.call !== undefined || activePreemption(calls, event.at) !== undefined;
-      const isCoordinated = !isCalled && isSensorDriven(state) && !state.sensorMode;
+      const isCoordinated =
+        !isCalled && isSensorDriven(state) && !state.sensorMode && !state.keepsCycle;
       const advanced = isCalled
         ? null
         : advanceChange(state, next, { at: event.at, leadMs: timing.sequenceLeadMs });

@@ -61,7 +61,8 @@ export const createRuleBounds = (
       return start && start.fromMs <= untilMs ? start.latestMs + TIMER_MARGIN_MS : [];
     });
     const isCancellable = untilMs - timing.flashingMs > at && lampIn(last.stage, timing.id);
-    const mayBeActuated = input.sensorMode || (input.hasFreePlan && input.expected);
+    const mayBeActuated =
+      input.sensorMode || input.keepsCycle || (input.hasFreePlan && input.expected);
     const mayRest = isCancellable && mayBeActuated && canRestInWalk(intersection, timing);
     return {
       earliestMs: Math.min(untilMs, computeEarliestEndMs(outlook, timing)),

@@ -55,10 +55,10 @@ export const confidenceOf = (
   input: ForecastInput,
   edge: 'start' | 'end',
   aheadMs: number,
-): number =>
-  CONFIDENCES[input.sensorMode ?? 'coordinated'].find(({ withinS }) => aheadMs <= withinS * 1000)?.[
-    edge
-  ] ?? 0;
+): number => {
+  const control = input.sensorMode ?? (input.keepsCycle ? 'adaptive' : 'coordinated');
+  return CONFIDENCES[control].find(({ withinS }) => aheadMs <= withinS * 1000)?.[edge] ?? 0;
+};
 
 /** Returns the most likely greens after `last`, which is the last green that was sent. */
 export const predictGreens = (input: ForecastInput, last: Green, at: number) => {

@@ -51,7 +51,7 @@ export const rollOutSensorControl = (
   const [first, ...upcoming] =
     sensorMode === 'adaptive'
       ? planWithinRules(update)
-      : planAhead({ ...update.view, cycleS: undefined });
+      : planAhead({ ...update.view, cycleS: undefined, coordinated: undefined });
   let atMs = update.atMs + (first?.untilS ?? 0) * 1000;
   const rollout: StartedGreen[] = [];
   for (const { stage, fromS, untilS } of upcoming) {

@@ -39,6 +39,8 @@ const changes: readonly Partial<Conditions>[] = [
   { control: 'coordinated', isSynced: false },
   { control: 'coordinated', runsFree: true },
   { detection: 'absent', runsFree: true },
+  { needsCycle: true },
+  { needsCycle: true, isSynced: false },
   { detection: 'absent', keepsTimetable: true },
   { detection: 'absent', isSynced: false },
   { detection: 'absent', hasPlan: false },

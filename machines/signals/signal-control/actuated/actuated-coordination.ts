@@ -34,6 +34,7 @@ import {
 } from '../stages/stage-change.ts';
 import { findDeadlines } from '../stages/waiting-limit.ts';
 import { createCallTest, hasActuation } from './detector-calls.ts';
+import { isExtendedInCycle, isGapBeforeYield, listSaturatedGroups } from './kept-cycle.ts';
 import { areCompatible, type Cycle, nextForceOffMs, planWindowsOf } from './plan-windows.ts';
 import {
   chooseWindowStage,
@@ -79,6 +80,8 @@ const demandOf = (
   atMs: number,
 ): Demand => {
   const expected = isActuatedCoordination(state) ? state.expected : null;
+  const adapted = state.keepsCycle ? expected : null;
+  const saturated = adapted ? listSaturatedGroups(adapted) : [];
   const deadlines = findDeadlines(state, green.times, atMs);
   const transitId = activePriority(state.calls, atMs)?.group;
   const transit = cycle.groups.find(({ timing }) => timing.id === transitId);
@@ -88,7 +91,21 @@ const demandOf = (
       isCalled(planned) || (planned === transit && !planned.timing.group.onCall),
     // As in a NEMA controller, a standing queue extends a green too. The force-off limits the loss.
     isExtended: ({ timing: { group } }) =>
-      !expected || group.recall === 'maximum' || hasActuation(expected, group),
+      adapted
+        ? isExtendedInCycle(adapted, group)
+        : !expected || group.recall === 'maximum' || hasActuation(expected, group),
+    yieldsEarly: ({ fromMs, greenUntilMs, forceOffMs }) =>
+      !!adapted &&
+      isGapBeforeYield(adapted, green.times, {
+        leftMs: forceOffMs - atMs,
+        redMs: cycle.cycleMs - (greenUntilMs - fromMs),
+      }),
+    defersLateWalks:
+      !!adapted &&
+      cycle.phases.some((one) => !one.isCoordinated && !one.timing.isCrossing && isCalled(one)),
+    needsSpareTime: cycle.phases.some(
+      ({ isCoordinated, timing }) => isCoordinated && saturated.includes(timing.id),
+    ),
     isCutShort: (group) => transit !== undefined && !areCompatible(group, transit),
     deadlineMs: ({ timing: { id } }) =>
       deadlines.find(({ group }) => group === id)?.atMs ?? Number.POSITIVE_INFINITY,
@@ -206,7 +223,7 @@ const applyChoice = (
     changeStage(state.intersection, green, stage, {
       atMs: ms,
       calls,
-      keepsAcceptedTraps: true,
+      keepsAcceptedTraps: !(state.keepsCycle && state.expected),
       arrows: cycle.arrows,
       ...(startMs !== undefined && { startMs }),
     }).next;

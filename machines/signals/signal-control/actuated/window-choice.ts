@@ -52,6 +52,12 @@ const TOLERANCE_MS = 300;
 
 /** The demand of each signal group. */
 export interface Demand extends RingDemand {
+  /** True if a coordinated group may gap out before the yield point of this window. */
+  readonly yieldsEarly: (window: Window) => boolean;
+  /** True if a walk that would interrupt a green waits for the next one. */
+  readonly defersLateWalks: boolean;
+  /** True if the coordinated groups need all unused time, so that every force-off floats. */
+  readonly needsSpareTime: boolean;
   /** True if a transit vehicle is waiting for the group's green to end. */
   readonly isCutShort: (group: PlannedGroup) => boolean;
   /** Returns the latest start of the group that keeps the waiting limit. */
@@ -190,9 +196,12 @@ const timeLitTurn = (
     const holdsUntilMs = Math.min(green.untilMs ?? minimumMs, window.forceOffMs);
     return { ...unplanned, holdsUntilMs, rule: 'walkTime', end: forceOff('plan') };
   }
-  const { isCoordinated, hasFixedForceOff } = group;
-  if (!isCoordinated && ![group, ...group.overlaps].some(situation.demand.isExtended))
-    return { ...unplanned, holdsUntilMs: minimumMs, rule: 'minimumGreen', end: GAP_OUT };
+  const { isCoordinated } = group;
+  const hasFixedForceOff = group.hasFixedForceOff && !situation.demand.needsSpareTime;
+  const hasGap = isCoordinated
+    ? situation.demand.yieldsEarly(window)
+    : ![group, ...group.overlaps].some(situation.demand.isExtended);
+  if (hasGap) return { ...unplanned, holdsUntilMs: minimumMs, rule: 'minimumGreen', end: GAP_OUT };
   // A floating force-off moves forward with an early start, so unused time goes to the coordinated
   // groups.
   const earlyMs = isCoordinated || hasFixedForceOff ? 0 : window.fromMs - green.fromMs;
@@ -244,7 +253,7 @@ const findWaitingTurn = (
   // A walk that starts late interrupts the turns that yield to it, and with them their oncoming
   // traffic. It therefore waits for the start of a window.
   const waitsForWindow = !isUrgent && wouldInterruptTurn(situation, id);
-  const isLate = waitsForWindow && atMs > window.fromMs + TOLERANCE_MS;
+  const isLate = waitsForWindow && (demand.defersLateWalks || atMs > window.fromMs + TOLERANCE_MS);
   if (!fits || hasWalked || isLate) window = following;
   if (waitsForWindow && window.opensMs > atMs) return undefined;
   const isDue = deadlineMs < nextWindow(cycle, group, 'untilMs', window.untilMs + 1).fromMs;

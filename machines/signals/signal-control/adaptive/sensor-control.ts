@@ -2,9 +2,9 @@
  * Sensor-based control of one intersection. Decides whether a green is extended or ends, and which
  * stage follows. Pure helper functions for `phases.ts`.
  *
- * Adaptive control ignores the district's plan as long as sensors report. Following the plan while
- * no vehicle was detected increased delay, because the next vehicle would arrive just after a stage
- * change had started.
+ * Adaptive control ignores the district's plan as long as sensors report, unless a fast road needs
+ * its cycle (`kept-cycle.ts`). Following the plan while no vehicle was detected increased delay,
+ * because the next vehicle would arrive just after a stage change had started.
  *
  * Minimum green, amber and red clearance always apply, regardless of the sensors. Each sequence
  * ends a few seconds ahead and is extended repeatedly, so a node or sensor failure cannot leave a
@@ -60,7 +60,8 @@ const NOT_POSTPONABLE = { postponedMs: GREEN_DELAY_MS_MAX };
 /** True if every sensor update decides whether the green is extended or ends. */
 export const isSensorDriven = (state: ControllerState): boolean =>
   state.sensorMode !== undefined ||
-  (state.intersection.control === 'coordinated' && isActuatedCoordination(state));
+  ((state.intersection.control === 'coordinated' || !!state.keepsCycle) &&
+    isActuatedCoordination(state));
 
 /**
  * A decision by sensor-based control to extend or end the current green. The lamp driver must
@@ -118,7 +119,7 @@ export const adaptGreen = (
   const next = {
     ...withFirstEnd(intersection, explainChange(update, change, rule), leadMs),
     ...planField,
-    ...(isCoordinated && NOT_POSTPONABLE),
+    ...(isCoordinated && !state.keepsCycle && NOT_POSTPONABLE),
   };
   return {
     current: { ...current, untilMs: change.beginMs },
@@ -173,7 +174,7 @@ export const advanceChange = (
   return {
     ...withFirstEnd(state.intersection, explainChange(update, change, rule), leadMs),
     ...(isCoordinated && planFieldOf(state)),
-    ...NOT_POSTPONABLE,
+    ...(state.keepsCycle ? { postponedMs: next.postponedMs ?? 0 } : NOT_POSTPONABLE),
   };
 };
 

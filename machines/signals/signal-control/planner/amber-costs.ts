@@ -12,8 +12,7 @@
  * the drivers that the reference catches in one second.
  *
  * Rejected alternatives, which added more delay for the same share: a rule that holds the green, and
- * a cost for restarting a green within a plan. Running the plan only at the intersections with an
- * unannounced approach did not reach the share of the existing timing either.
+ * a cost for restarting a green within a plan.
  */
 import { sumOf } from '../../../../protocol/arithmetic.ts';
 import type { Stage } from '../../../../protocol/district/district.ts';
@@ -34,10 +33,11 @@ export interface AmberCost {
   readonly costAt: (endS: number) => number;
 }
 
-interface Situation {
+export interface Situation {
   readonly stage: Stage;
   readonly expected: TrafficEstimate;
   readonly cycleS?: number | undefined;
+  readonly coordinated?: readonly string[] | undefined;
 }
 
 /** Returns no costs without a cycle, because a free signal shows an amber for every call too. */

@@ -17,6 +17,7 @@ import type { Deadline } from '../stages/waiting-limit.ts';
 import { type AmberCost, listAmberCosts } from './amber-costs.ts';
 import { listBlockedGroups } from './congestion-policy.ts';
 import { buildStorage, type Exit, findExit, type Storage } from './internal-storage.ts';
+import { listEarlyEndCosts } from './later-arrivals.ts';
 import { NOT_SERVED, PERMISSIVE, PROTECTED, type StageTable } from './stage-table.ts';
 import {
   type TransitArrival,
@@ -37,6 +38,8 @@ export interface TrafficView {
   readonly transit?: readonly TransitArrival[];
   /** The signal groups that have main-street priority. */
   readonly mainStreet?: readonly string[] | undefined;
+  /** The coordinated signal groups of the plan. */
+  readonly coordinated?: readonly string[] | undefined;
   /** The cycle of the plan, whose ambers are the reference for dilemma zones. */
   readonly cycleS?: number | undefined;
   /** The greens so far, and the waiting limits. Without them, neither restricts a change. */
@@ -220,7 +223,10 @@ export const buildQueueSnapshot = (table: StageTable, view: TrafficView): QueueS
     readyS: table.computeReadyS(history?.times ?? {}, history?.atMs ?? 0),
     due: listDueGroups(table, view),
     favoursMainStreet: mainStreet !== undefined,
-    ambers: listAmberCosts(table, view),
+    ambers: [
+      ...listAmberCosts(table, view),
+      ...(countsStops ? listEarlyEndCosts(table, view) : []),
+    ],
   };
 };
 

@@ -85,6 +85,8 @@ export interface ControllerState extends CycleTime {
   readonly program?: OwnProgram | null;
   /** Set if sensors, not a plan, select the stages (`mode.ts`). */
   readonly sensorMode?: 'adaptive' | 'actuated' | undefined;
+  /** True if adaptive control runs within the plan's cycle (`kept-cycle.ts`). */
+  readonly keepsCycle?: boolean | undefined;
 }
 
 export interface Split {
@@ -125,13 +127,14 @@ export const findPlan = ({ plan, intersection }: Pick<ControllerState, 'plan' | 
   plan?.intersections.find(({ id }) => id === intersection.id);
 
 /**
- * Returns what the adaptive planner takes from the plan: its coordinated signal groups if the
- * intersection has main-street priority, and its cycle unless the intersection runs free.
+ * Returns what the adaptive planner takes from the plan: its coordinated signal groups, which may
+ * have main-street priority, and its cycle unless the intersection runs free.
  */
 export const describePlanToPlanner = (state: Pick<ControllerState, 'plan' | 'intersection'>) => {
   const own = findPlan(state);
   return {
     mainStreet: state.intersection.mainStreetPriority ? own?.coordinated : undefined,
+    coordinated: own?.coordinated,
     cycleS: own && !own.free ? (own.cycleS ?? state.plan?.cycleS) : undefined,
   };
 };

@@ -5,6 +5,7 @@
 
 import { expect } from 'vitest';
 import { phasesMachine } from '../../../../machines/signals/signal-control/phases.ts';
+import type { TrafficEstimate } from '../../../../machines/signals/vehicle-detection/lanes/traffic-estimate.ts';
 import { isGreen, type Lamps } from '../../../../protocol/cabinet/lamp.ts';
 import type { Group, Intersection, Stage } from '../../../../protocol/district/district.ts';
 import type { IntersectionPlan } from '../../../../protocol/district/plan.ts';
@@ -93,6 +94,8 @@ export interface Run {
   readonly etaS?: number;
   /** The groups whose first vehicle does not move during green. */
   readonly stuck?: readonly string[];
+  /** Replaces fields of the traffic estimate at a given second. */
+  readonly estimate?: (second: number) => Partial<TrafficEstimate>;
   /** Cabinet inputs that become active, by second. */
   readonly inputs?: Record<number, readonly ['call' | 'preempt', string]>;
   readonly seconds: number;
@@ -133,7 +136,8 @@ export const runSignals = (intersection: Intersection, run: Run) => {
       lane,
       vehicles: [{ groups: [lane], etaS: run.etaS ?? 0, waitedS: 0 }],
     }));
-    deliver(runner.send(expecting(traffic([], [], { lanes, stuck: [...(run.stuck ?? [])] }))));
+    const fields = { lanes, stuck: [...(run.stuck ?? [])], ...run.estimate?.(atS) };
+    deliver(runner.send(expecting(traffic([], [], fields))));
   }
   expect(checker.verdict().unsafe).toEqual([]);
   /** Returns the [start, end] seconds of each completed period in which a lamp matches. */

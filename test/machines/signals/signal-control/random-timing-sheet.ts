@@ -161,7 +161,7 @@ const describeApproach = ({ phases }: DrawnSheet, heading: Heading) => {
 };
 
 /** The offset makes the sheet's cycle start at time 0. */
-export const formatUtdf = (sheet: DrawnSheet): string => {
+export const formatUtdf = (sheet: DrawnSheet, speedMph = 30): string => {
   const { isCoordinated, hasFixedForceOffs, cycleS, phases } = sheet;
   const hasNorthLeg = hasApproach(phases, 'SB');
   const approaches = HEADINGS.map((heading) => describeApproach(sheet, heading));
@@ -187,7 +187,7 @@ export const formatUtdf = (sheet: DrawnSheet): string => {
     '[Network]\nRECORDNAME,DATA\nMetric,0',
     '[Nodes]\nINTID,X,Y\n1,0,0\n10,-900,0\n11,0,800\n12,0,-800\n20,900,0',
     `[Links]\nRECORDNAME,INTID,${HEADINGS}\nUp ID,1,12,${hasNorthLeg ? 11 : ''},10,20`,
-    'Distance,1,800,800,900,900\nSpeed,1,30,30,30,30',
+    `Distance,1,800,800,900,900\nSpeed,1${`,${speedMph}`.repeat(4)}`,
     `[Lanes]\nRECORDNAME,INTID,${HEADINGS.map((one) => `${one}L,${one}T,${one}R`)}`,
     ...(['Lanes', 'Phase1', 'PermPhase1'] as const).map(
       (record) => `${record},1,${approaches.map((approach) => approach[record])}`,

@@ -139,10 +139,12 @@ const drawTraffic = (
   });
 };
 
-export const runTimingSheet = (seed: number) => {
+/** `isAdaptive` runs a coordinated sheet on 45 mph roads under adaptive control, which accepts no trap. */
+export const runTimingSheet = (seed: number, { isAdaptive = false } = {}) => {
   const random = createRandom(seed, 'timing sheet');
   const drawn = drawTimingSheet(random, seed % 2 === 1);
-  const { district } = validateImport('sheet', importUtdf(formatUtdf(drawn), { name: 'sheet' }));
+  const utdf = formatUtdf(drawn, isAdaptive ? 45 : 30);
+  const { district } = validateImport('sheet', importUtdf(utdf, { name: 'sheet' }));
   const [intersection] = district.intersections;
   assert(intersection?.control !== undefined, 'the import states the control');
   const sheet = describeSheet(drawn, intersection);
@@ -161,7 +163,11 @@ export const runTimingSheet = (seed: number) => {
     undetected: [],
     startMs: 0,
   });
-  const bench = startBench(district, intersection.id, intersection.control);
+  const bench = startBench(
+    district,
+    intersection.id,
+    isAdaptive ? 'adaptive' : intersection.control,
+  );
   const happens = (perHour: number) => random.chance((perHour * STEP_MS) / 3_600_000);
   for (let atMs = STEP_MS; atMs <= RUN_MS; atMs += STEP_MS) {
     bench.clock.run(atMs);
@@ -197,7 +203,7 @@ export const runTimingSheet = (seed: number) => {
     detectors: Object.fromEntries(detectors),
     period: { fromMs: START_UP_MS, untilMs: RUN_MS - 30_000 },
   };
-  const options = { toleranceMs: 3, allowsAcceptedTraps: true };
+  const options = { toleranceMs: 3, allowsAcceptedTraps: !isAdaptive };
   return {
     drawn,
     sheet,
@@ -222,5 +228,21 @@ export const expectActuation = (seeds: readonly number[], timesMin: number): voi
   for (const rule of ACTUATION_RULES) {
     const applied = runs.flatMap(({ verdicts }) => verdicts.filter((one) => one.rule === rule));
     expect(applied.length, `the situations of the rule ${rule}`).toBeGreaterThanOrEqual(timesMin);
+  }
+};
+
+/** Runs coordinated sheets under adaptive control, and expects safe lamps within the plan's cycle. */
+export const expectKeptCycle = (seeds: readonly number[]): void => {
+  for (const seed of seeds) {
+    const { unsafe, drawn, sheet, bench } = runTimingSheet(seed, { isAdaptive: true });
+    expect(unsafe, `seed ${seed}`).toEqual([]);
+    const judged = bench.changes.filter(({ atMs }) => atMs > START_UP_MS);
+    const cycles = Math.ceil((RUN_MS - START_UP_MS) / 1000 / drawn.cycleS);
+    for (const { id } of sheet.phases.filter(({ recall }) => recall === 'coordinated')) {
+      const ends = judged.filter(
+        ({ lamps }, k) => isGreen(judged[k - 1]?.lamps[id]) && !isGreen(lamps[id]),
+      );
+      expect(ends.length, `the ambers of ${id} with seed ${seed}`).toBeLessThanOrEqual(cycles + 1);
+    }
   }
 };

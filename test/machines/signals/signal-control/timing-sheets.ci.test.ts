@@ -3,7 +3,7 @@
  * traffic, and an independent oracle judges their lamps by their detectors. The sweep runs more seeds.
  */
 import { test } from 'vitest';
-import { expectActuation } from './timing-sheet-run.ts';
+import { expectActuation, expectKeptCycle } from './timing-sheet-run.ts';
 
 test.each([
   ['free', [0, 8, 26, 34]],
@@ -18,3 +18,7 @@ test.each([
 ])('the signal of seed %d behaves as its timing sheet says, although %s', (seed) =>
   expectActuation([seed], 0),
 );
+
+test('on fast roads, adaptive control is safe and shows one amber in each cycle', () => {
+  expectKeptCycle([1, 3, 21]);
+});

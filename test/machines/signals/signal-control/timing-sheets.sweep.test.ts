@@ -3,7 +3,7 @@
  * coordinated. Set `SEEDS` to run more seeds, and `FIRST_SEED` to start elsewhere.
  */
 import { test } from 'vitest';
-import { expectActuation } from './timing-sheet-run.ts';
+import { expectActuation, expectKeptCycle } from './timing-sheet-run.ts';
 
 const SEEDS = Number(process.env['SEEDS'] ?? 300);
 const FIRST_SEED = Number(process.env['FIRST_SEED'] ?? 0);
@@ -22,3 +22,10 @@ test.each([
     );
   },
 );
+
+test('on fast roads, adaptive control is safe and shows one amber in each cycle', {
+  timeout: SEEDS * 30_000,
+}, () => {
+  const seeds = Array.from({ length: SEEDS }, (_, k) => FIRST_SEED + k);
+  expectKeptCycle(seeds.filter((seed) => seed % 2 === 1));
+});
