@@ -199,7 +199,7 @@ export const groupSchema = Type.Object(
         exclusiveMinimum: 0,
         maximum: 70,
         description:
-          'Approach speed, in metres per second. Used to check that the amber is plausible, and to find the roads whose dilemma zone adaptive control protects. Default: the speed limit of the signal group’s lanes.',
+          'Approach speed, in metres per second. Used to check that the amber is plausible, and to find the roads whose dilemma zone the controller protects. Default: the speed limit of the signal group’s lanes.',
       }),
     ),
     skipWhenEmpty: Type.Optional(
@@ -523,7 +523,7 @@ export const intersectionSchema = Type.Object(
         minimum: 0,
         maximum: 60,
         description:
-          'The longest time by which adaptive control extends a stage for through vehicles in the dilemma zone of a road of at least 40 mph (64 km/h), in seconds. 0 turns the extension off. Default: 15.',
+          'The longest time by which adaptive or actuated control extends a stage for through vehicles in the dilemma zone of a road of at least 40 mph (64 km/h), in seconds. 0 turns the extension off. Default: 15.',
       }),
     ),
     limitsRequests: Type.Optional(

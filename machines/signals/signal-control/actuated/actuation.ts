@@ -183,7 +183,7 @@ const isBlocked = ({ stage, expected }: TrafficView, { id }: Group): boolean =>
   (expected.barred.includes(id) && !stage.green.includes(id));
 
 /** Lists the signal groups with a call that the current stage does not serve. */
-const listCalledGroups = ({ stage, expected, walks }: TrafficView): string[] =>
+export const listCalledGroups = ({ stage, expected, walks }: TrafficView): string[] =>
   [...listCalls(expected), ...walks.map((group) => [group])].flatMap((groups) =>
     groups.some((group) => lampIn(stage, group)) ? [] : groups,
   );

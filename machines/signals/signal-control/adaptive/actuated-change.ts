@@ -10,11 +10,18 @@ import type { EndOf } from '../../intersection-model/green-reasons.ts';
 import { lampIn, lastGreenOf } from '../../intersection-model/green-times.ts';
 import type { GreenHold } from '../../intersection-model/stage-sequence.ts';
 import { QUIET_VPH } from '../../intersection-model/tuning.ts';
-import { chooseActuatedStage, explainActuatedEnds, type Timers } from '../actuated/actuation.ts';
+import {
+  chooseActuatedStage,
+  computeRemainingMs,
+  explainActuatedEnds,
+  listCalledGroups,
+  type Timers,
+} from '../actuated/actuation.ts';
 import { chooseFreeStage, explainFreeEnds, type FreeSignal } from '../actuated/free-choice.ts';
 import { type FreeCycle, findFreeCycle } from '../actuated/free-operation.ts';
 import { withoutUncalled } from '../stages/stage-change.ts';
 import { findDeadlines, limitMsOf } from '../stages/waiting-limit.ts';
+import { needsDilemmaExtension } from './dilemma-zone.ts';
 import {
   canEndSoon,
   canRecycle,
@@ -43,8 +50,21 @@ export const followActuation = (update: Update): Choice => {
   if (isOwnGroupOverdue(update)) return begin('longWait', timeRecycle(update));
   const cycle = findFreeCycle(update.state);
   const { isResting, ...choice } = cycle ? followRings(update, cycle) : followStages(update);
+  if (choice.rule === 'call' && choice.change && protectsDilemmaZone(update, choice.change))
+    return { change: null, rule: 'dilemmaZone' };
   const change = isResting && canRecycle(update) ? timeRecycle(update) : null;
   return change ? begin('pedestrianRecycle', change) : choice;
+};
+
+/** True if a gap-out waits for a vehicle in the dilemma zone. A max-out does not. */
+const protectsDilemmaZone = (update: Update, change: DueChange): boolean => {
+  if (!needsDilemmaExtension(update, change)) return false;
+  const { view, atMs, nextAtMs } = update;
+  const [called, timers] = [listCalledGroups(view), readTimers(update)];
+  return view.intersection.groups
+    .filter(({ id, kind }) => kind !== 'pedestrian' && lampIn(view.stage, id))
+    .filter(({ id }) => !lampIn(change.next.stage, id))
+    .every((group) => computeRemainingMs(group, called, timers) >= nextAtMs - atMs);
 };
 
 /** Decides which change a ring makes while that of another ring is in progress, if any. */

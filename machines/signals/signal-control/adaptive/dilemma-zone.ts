@@ -1,13 +1,17 @@
 /**
  * Finds the vehicles that a stage change would catch in the dilemma zone, where some drivers stop at
  * amber and others do not. Only through traffic on fast roads is protected. Pure helper functions
- * for `green-rules.ts`.
+ * for `green-rules.ts` and `actuated-change.ts`.
  */
-import { DILEMMA_ZONE } from '../../../../protocol/district/signal-rules.ts';
+import {
+  DEFAULT_DILEMMA_EXTENSION_S,
+  DILEMMA_ZONE,
+} from '../../../../protocol/district/signal-rules.ts';
 import { fastMovementsOf } from '../../intersection-model/fast-movements.ts';
 import { type GreenTimes, openGreenOf } from '../../intersection-model/green-times.ts';
 import { HEADWAY_S } from '../../intersection-model/lane-groups.ts';
 import type { TrafficView } from '../planner/planner-input.ts';
+import type { DueChange, Update } from './sensor-update.ts';
 
 /** The greens before and after a stage change that is decided for `atMs`. */
 interface Ends {
@@ -16,8 +20,18 @@ interface Ends {
   readonly atMs: number;
 }
 
+/** True if a change would catch a vehicle, and the stage has extension time left. */
+export const needsDilemmaExtension = (
+  { view, current, atMs }: Update,
+  { next }: DueChange,
+): boolean => {
+  const { dilemmaExtensionS = DEFAULT_DILEMMA_EXTENSION_S } = view.intersection;
+  const canExtend = (current.dilemmaMs ?? 0) / 1000 + view.expected.stepS <= dilemmaExtensionS;
+  return canExtend && catchesVehicle(view, { before: current.times, after: next.times, atMs });
+};
+
 /** True if a detected vehicle would be in the dilemma zone when its green ends. */
-export const catchesVehicle = (
+const catchesVehicle = (
   { intersection, expected }: TrafficView,
   { before, after, atMs }: Ends,
 ): boolean => {

@@ -21,12 +21,11 @@
  */
 import { assert } from '../../../../protocol/assert.ts';
 import type { Stage } from '../../../../protocol/district/district.ts';
-import { DEFAULT_DILEMMA_EXTENSION_S } from '../../../../protocol/district/signal-rules.ts';
 import { lampIn } from '../../intersection-model/green-times.ts';
 import { planNextStage } from '../planner/adaptive-planner.ts';
 import type { GreenLimits, TimedView, TrafficView } from '../planner/planner-input.ts';
 import { stageTableOf } from '../planner/stage-table.ts';
-import { catchesVehicle } from './dilemma-zone.ts';
+import { needsDilemmaExtension } from './dilemma-zone.ts';
 import { findRestingWalks } from './free-walks.ts';
 import { countGatedVehicles } from './gated-service.ts';
 import { limitToMaxima, listStagesInOrder } from './green-limits.ts';
@@ -200,15 +199,12 @@ export const GREEN_RULES: readonly Rule[] = [
     name: 'dilemmaZone',
     text: 'Holds a fast through green while a vehicle is in its dilemma zone',
     isNodeOnly: true,
-    decide: ({ view, current, atMs }, { holdS, favoured }, askBelow) => {
+    decide: (update, { holdS, favoured }, askBelow) => {
       const decision = askBelow();
       const { stage, change } = decision;
-      if (!stage || !change || holdS === 0 || serves(stage, favoured) || !isLimited(view))
+      if (!stage || !change || holdS === 0 || serves(stage, favoured) || !isLimited(update.view))
         return decision;
-      const { dilemmaExtensionS = DEFAULT_DILEMMA_EXTENSION_S } = view.intersection;
-      const canExtend = (current.dilemmaMs ?? 0) / 1000 + view.expected.stepS <= dilemmaExtensionS;
-      const ends = { before: current.times, after: change.next.times, atMs };
-      return canExtend && catchesVehicle(view, ends) ? hold('dilemmaZone') : decision;
+      return needsDilemmaExtension(update, change) ? hold('dilemmaZone') : decision;
     },
   },
   {

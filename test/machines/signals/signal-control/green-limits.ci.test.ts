@@ -3,7 +3,12 @@ import { describe, expect, test } from 'vitest';
 import { createGreenTimes } from '../../../../machines/signals/intersection-model/green-times.ts';
 import { decideStage } from '../../../../machines/signals/signal-control/adaptive/green-rules.ts';
 import type { TrafficEstimate } from '../../../../machines/signals/vehicle-detection/lanes/traffic-estimate.ts';
-import type { Group, Intersection, Stage } from '../../../../protocol/district/district.ts';
+import type {
+  Control,
+  Group,
+  Intersection,
+  Stage,
+} from '../../../../protocol/district/district.ts';
 import { fromStages, vehicles } from './dual-ring.ts';
 import { findViolations, SensedIntersection } from './sensed-intersection.ts';
 import { junction, traffic } from './traffic-estimates.ts';
@@ -15,8 +20,12 @@ const withMain = (fields: Partial<Group>, rest: Partial<Intersection> = {}): Int
 });
 
 /** Returns the duration of the first green of `a`, which is infinite if it outlasts the run. */
-const measureGreenS = (intersection: Intersection, estimate: TrafficEstimate): number => {
-  const site = new SensedIntersection('adaptive', intersection).drive(45, () => estimate);
+const measureGreenS = (
+  intersection: Intersection,
+  estimate: TrafficEstimate,
+  control: Control = 'adaptive',
+): number => {
+  const site = new SensedIntersection(control, intersection).drive(45, () => estimate);
   expect(findViolations(site)).toEqual([]);
   const timeOf = (lamp: string) => site.shown.find(({ lamps }) => lamps['a'] === lamp)?.t;
   return ((timeOf('amber') ?? Number.POSITIVE_INFINITY) - (timeOf('green') ?? 0)) / 1000;
@@ -114,6 +123,14 @@ describe('the dilemma zone', () => {
 
   test('does not extend a green beyond its maximum', () => {
     expect(measureGreenS(road(20, { maxGreenS: 12 }), traffic([5], queue))).toSatisfy(isNear(12));
+  });
+
+  test.each([
+    [20, 'a through vehicle at 40 mph', road(17.88)],
+    [12, 'one that outlasts the maximum green', road(17.88, { maxGreenS: 12 })],
+    [5.2, 'a road of 35 mph', road(15.65)],
+  ])('gives an actuated green %f s for %s', (greenS, _, intersection) => {
+    expect(measureGreenS(intersection, traffic([5], queue), 'actuated')).toSatisfy(isNear(greenS));
   });
 
   test('does not delay a long wait', () => {
