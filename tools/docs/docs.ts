@@ -49,7 +49,7 @@ import { messageTables } from './message-page.ts';
 import { metrics } from './metric-page.ts';
 import { rsmpAlarms, rsmpCharts, rsmpCommands, rsmpStatuses } from './rsmp-pages.ts';
 import { fieldsOf, formatShortType } from './schema-text.ts';
-import { TRAFFIC_PICTURES, TRAFFIC_SECTIONS } from './traffic-pages.ts';
+import { TRAFFIC_SECTIONS } from './traffic-pages.ts';
 
 /** Package root, whether this file runs from source or from `dist/`. */
 const ROOT = resolvePackagePath('./');
@@ -194,9 +194,6 @@ const SECTION_GENERATORS: Readonly<Record<string, () => string>> = {
   ...TRAFFIC_SECTIONS,
 };
 
-/** Files that are generated as a whole. */
-const FILE_GENERATORS: Readonly<Record<string, () => string>> = TRAFFIC_PICTURES;
-
 export const GENERATED_FILES: readonly string[] = [
   'docs/reference/alarms.md',
   'docs/reference/district-file.md',
@@ -213,8 +210,6 @@ export const GENERATED_FILES: readonly string[] = [
   'docs/operate/monitoring.md',
   'docs/operate/signal-timing.md',
   'docs/design/benchmarks.md',
-  'README.md',
-  ...Object.keys(FILE_GENERATORS),
 ];
 
 /** Returns the regenerated content of a file, and whether the file on disk already matches it. */
@@ -222,7 +217,7 @@ export const regenerateFile = (
   file: string,
 ): { readonly text: string; readonly isUpToDate: boolean } => {
   const current = readFileSync(`${ROOT}${file}`, 'utf8');
-  const text = FILE_GENERATORS[file]?.() ?? replaceSections(current, file);
+  const text = replaceSections(current, file);
   return { text, isUpToDate: text === current };
 };
 

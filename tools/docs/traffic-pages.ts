@@ -1,9 +1,8 @@
-/** Generates the manual's traffic tables and the README's chart from the file of results. */
+/** Generates the manual's traffic tables from the file of results. */
 import { averageRetimingChange } from '../bench/control/corridor-results.ts';
 import { type Conditions, readResults } from '../bench/control/results.ts';
 import type { TableName } from '../bench/control/table-list.ts';
 import { TABLE_FORMATS } from '../bench/control/table-text.ts';
-import { DELAY_CHART_FILE, drawDelayChart, formatHeadline } from './traffic-headline.ts';
 
 const readRows = (name: TableName) => readResults().rows.filter(({ table }) => table === name);
 
@@ -33,12 +32,7 @@ const describeRetimingGain = (): string => {
   return `On the streets that count among the [corridors](#corridors), including those that keep their timing, the delay ${percent > 0 ? 'rises' : 'falls'} by ${Math.abs(percent).toFixed(1)} % on average.`;
 };
 
-export const TRAFFIC_PICTURES = {
-  [DELAY_CHART_FILE]: () => drawDelayChart(readRows('corridors')),
-};
-
 export const TRAFFIC_SECTIONS = {
-  trafficHeadline: () => formatHeadline(readRows('corridors')),
   trafficConditions: describeConditions,
   trafficCorridors: generateTable('corridors'),
   trafficFailures: generateTable('failures'),

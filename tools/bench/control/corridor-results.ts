@@ -1,5 +1,5 @@
 /**
- * Selects the comparisons of the corridor table, for its text, its targets and the README.
+ * Selects the comparisons of the corridor table, for its text and its targets.
  *
  * A street is overloaded if its existing timing does not serve its counts, as `findUnservedCounts`
  * judges it over all seeds. Such a street stays in the table, marked, but counts towards no mean. The
@@ -31,7 +31,7 @@ export const listMeasuredCorridors = (rows: readonly Row[]): Corridor[] =>
   CORRIDORS.filter(({ name }) => rows.some(({ network }) => network === name));
 
 /** Throws if the results lack the row. */
-export const findRow = (rows: readonly Row[], { name }: Corridor, control: string): Row => {
+const findRow = (rows: readonly Row[], { name }: Corridor, control: string): Row => {
   const row = rows.find((one) => one.network === name && one.control === control);
   if (!row) throw new Error(`The results lack the control ${control} on ${name}`);
   return row;
@@ -40,7 +40,7 @@ export const findRow = (rows: readonly Row[], { name }: Corridor, control: strin
 const isOverloaded = (rows: readonly Row[], corridor: Corridor): boolean =>
   findRow(rows, corridor, 'Existing').unservedCounts !== undefined;
 
-export const listCountedCorridors = (rows: readonly Row[]): Corridor[] =>
+const listCountedCorridors = (rows: readonly Row[]): Corridor[] =>
   listMeasuredCorridors(rows).filter((corridor) => !isOverloaded(rows, corridor));
 
 export const compareControls = (
