@@ -23,6 +23,7 @@ import {
   scheduleWalkEnds,
   withoutGroups,
 } from '../../intersection-model/walks.ts';
+import { listSaturatedGroups } from '../../vehicle-detection/lanes/saturated-groups.ts';
 import { activePriority } from '../stages/preemption-calls.ts';
 import { type ControllerState, findPlan } from '../stages/splits.ts';
 import {
@@ -34,7 +35,7 @@ import {
 } from '../stages/stage-change.ts';
 import { findDeadlines } from '../stages/waiting-limit.ts';
 import { createCallTest, hasActuation } from './detector-calls.ts';
-import { isExtendedInCycle, isGapBeforeYield, listSaturatedGroups } from './kept-cycle.ts';
+import { isExtendedInCycle, isGapBeforeYield } from './kept-cycle.ts';
 import { areCompatible, type Cycle, nextForceOffMs, planWindowsOf } from './plan-windows.ts';
 import {
   chooseWindowStage,

@@ -28,7 +28,6 @@ import {
   BUSY_APPROACH_VPH,
   EARLY_YIELD,
   PLATOON_LOOKAHEAD_S,
-  SATURATED,
 } from '../../intersection-model/tuning.ts';
 import { hasOnlyTurnLanes } from '../../intersection-model/turn-index.ts';
 import type { TrafficEstimate } from '../../vehicle-detection/lanes/traffic-estimate.ts';
@@ -47,10 +46,6 @@ export const needsCycle = (state: ControllerState, { wasNeeded = false }): boole
     intersection.groups.some(({ id }) => hasOnlyTurnLanes(intersection, id))
   );
 };
-
-/** Lists the signal groups with a queue that needs most of a green. */
-export const listSaturatedGroups = ({ lanes }: TrafficEstimate): string[] =>
-  lanes.flatMap(({ vehicles }) => vehicles[SATURATED.vehicles - 1]?.groups ?? []);
 
 /** True until a green gaps out. A maximum recall never uses its passage time, so that may be a dummy. */
 export const isExtendedInCycle = (expected: TrafficEstimate, group: Group): boolean => {

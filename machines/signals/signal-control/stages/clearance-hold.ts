@@ -12,8 +12,8 @@ import {
 import type { Green } from '../../intersection-model/stage-sequence.ts';
 import { timingTableOf } from '../../intersection-model/timing-table.ts';
 import { SATURATED } from '../../intersection-model/tuning.ts';
+import { listSaturatedGroups } from '../../vehicle-detection/lanes/saturated-groups.ts';
 import type { TrafficEstimate } from '../../vehicle-detection/lanes/traffic-estimate.ts';
-import { listSaturatedGroups } from '../actuated/kept-cycle.ts';
 import { type ControllerState, TIMER_MARGIN_MS } from './splits.ts';
 import { COMMAND_LEAD_MS } from './stage-change.ts';
 import { computeLatenessMs, findDeadlines } from './waiting-limit.ts';
