@@ -52,8 +52,10 @@ export const openEventLogs = async (files: readonly File[]): Promise<FileSource>
   }
   if (all.length === 0) throw new Error('no events found');
   // The time axis is the time of day, so it has room for only one occurrence of a repeated hour.
-  const events = new RepeatedHourSorter(summaries.map(({ devices }) => devices))
+  const sorter = new RepeatedHourSorter(summaries.map(({ devices }) => devices));
+  const events = sorter
     .sort(all.sort(compareEvents))
+    .concat(sorter.release())
     .filter(({ isRepeated }) => !isRepeated);
   const name = files.map((file) => file.name).join(', ');
   const { opening, logged } = convertEventLog(name, events, detectors);
