@@ -318,17 +318,20 @@ export const facts = {
     trusted: Type.Optional(Type.Array(Type.Object({ group: text, untilMs: Type.Number() }))),
     /**
      * The fast through groups whose sensors do not cover the dilemma zone, and the share of their
-     * drivers that recent ambers have caught there. `factors` are the announced arrivals that an amber
-     * would meet in each coming second, as multiples of the mean flow. They are empty without forecasts.
+     * drivers that recent ambers have caught there. `announced` lists every group with forecasts, and
+     * the arrivals that its amber would meet in each coming second, as multiples of the mean flow.
      */
     dilemma: Type.Optional(
       Type.Object({
         share: Type.Number(),
-        groups: Type.Array(
-          Type.Object({ group: text, perS: Type.Number(), factors: Type.Array(Type.Number()) }),
-        ),
+        groups: Type.Array(Type.Object({ group: text, perS: Type.Number() })),
+        announced: Type.Array(Type.Object({ group: text, factors: Type.Array(Type.Number()) })),
       }),
     ),
+    /** The green signal groups whose queue has yet to leave. */
+    queued: Type.Optional(Type.Array(text)),
+    /** The signal groups of which a recent green ended before its queue had left. */
+    splitFailures: Type.Optional(Type.Array(text)),
     /** The signal groups that lead only into full links. */
     spillback: Type.Optional(Type.Array(text)),
     /** Accepted for compatibility, and ignored. */

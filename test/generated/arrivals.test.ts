@@ -71,7 +71,7 @@ given('a node', `
       greenUtilisation = {steps: 0, uses: []}; leader = null; flowsReportedMs = null; platoons = [];
       fullStreets = []; forecastSentMs = null; emptyForecastSentMs = null; linkUse = []; greens =
       []; zones = []; queueStarts = []; unannounced = []; standing = []; dilemma = {exposed: [],
-      drivers: 0, vehicles: 0}
+      drivers: 0, vehicles: 0}; stopLineFlows = []
   lamps.shown → stays; lamps.p = green; lamps.q = red
   orders.changed → stays
   orders.changed, orders x sensor l true 1 → stays; forced = [{of: l, on: true}]
@@ -89,7 +89,7 @@ given('a node without lamps', `
       lanes: [], steps: 0}; greenUtilisation = {steps: 0, uses: []}; leader = null; flowsReportedMs
       = null; platoons = []; fullStreets = []; forecastSentMs = null; emptyForecastSentMs = null;
       linkUse = []; greens = []; zones = []; queueStarts = []; unannounced = []; standing = [];
-      dilemma = {exposed: [], drivers: 0, vehicles: 0}
+      dilemma = {exposed: [], drivers: 0, vehicles: 0}; stopLineFlows = []
   arrivals.forecast → stays
   sensors.read → sighted; silence of sighted in 3500 ms
 `);

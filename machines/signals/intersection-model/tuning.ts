@@ -48,7 +48,10 @@ export const LATER_ARRIVALS = { flowRatio: 2, redS: 20 };
 
 // Main-street priority
 
-/** Cost of stopping a vehicle of a coordinated signal group, in place of `STOP_COST_S`. */
+/**
+ * Cost of stopping a vehicle of a coordinated signal group, in place of `STOP_COST_S`. Within the plan's
+ * cycle, it applies to every approach that a neighbour announces.
+ */
 export const MAIN_STREET_STOP_COST_S = 60;
 /** Replaces `PLATOON_LOOKAHEAD_S`, so that a gap for a whole side stage is seen before it begins. */
 export const MAIN_STREET_LOOKAHEAD_S = 35;
@@ -74,16 +77,40 @@ export const AMBER_WEIGHT = { vehicles: 10, atRatio: 0.7, steepness: 8, vehicles
 /** Only this much further green saves ambers, because later ends are not among the candidates. */
 export const AMBER_SAVING_S_MAX = 24;
 /**
- * A signal with turn phases keeps the plan's cycle from the first flow on a fast approach, and until
- * that has fallen to the second. On Tempe's Warner Road, the planner doubled the caught drivers.
+ * An announced fast approach needs the plan's cycle above this flow, which depends on whether the signal
+ * has left or kept the cycle so far. On Tempe's Warner Road, the planner doubled the caught drivers.
  */
-export const BUSY_APPROACH_VPH = { from: 1200, until: 1000 };
+export const BUSY_APPROACH_VPH = { left: 1200, kept: 1000 };
+/** A fast approach does not need a cycle in which it uses more than this share of its maximum green. */
+export const CYCLE_SATURATION_MAX = { left: 0.7, kept: 0.85 };
+/** Announced arrivals are reported for at most this time ahead. */
+export const ANNOUNCED_S_MAX = 45;
+
+// Adaptive control within the plan's cycle
+
+/** A coordinated green may yield this early if its whole red moves, and if its red grows. */
+export const EARLY_YIELD_S_MAX = { shift: 30, transfer: 20 };
 /**
- * A coordinated green may yield early by `redShare` of its planned red, if the amber then meets fewer
- * drivers by `savedShare` of the mean flow. After an earlier yield, it could return in time for a
- * second amber.
+ * The costs of ending a green early, in vehicle-seconds or in vehicles. On five streets of Tempe, the
+ * mean delay moved by less than 3 % between `waitingShare` 0 and 1.
  */
-export const EARLY_YIELD = { redShare: 0.3, savedShare: 0.1 };
+export const EARLY_END = {
+  /** A driver in the dilemma zone. */
+  caughtS: 300,
+  /** The share of the waiting vehicles that start earlier. Fixed force-offs delay the others anyway. */
+  waitingShare: 0.7,
+  /** A phase with a split failure counts as this many further waiting vehicles. */
+  failureVehicles: 30,
+  /** The saving must exceed this delay for one second's arrivals, so that a tie keeps the plan. */
+  marginS: 20,
+};
+/** The first vehicle of a lane is queued if it has stood for this long. */
+export const QUEUED_AFTER_S = 10;
+/**
+ * A gap of `gapS` at a stop-line loop ends its queue, and `platoonS` without one begin another. A split
+ * failure counts until its lane has had `greens` without one.
+ */
+export const SPLIT_FAILURE = { gapS: 3, platoonS: 12, greens: 2 };
 /**
  * Within the plan's cycle, a lane with this many vehicles is saturated, and limits the clearance hold
  * to `holdMs`. On Tempe's Warner Road, the whole hold added a quarter to the delay.

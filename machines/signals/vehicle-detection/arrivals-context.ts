@@ -5,6 +5,7 @@ import type { DetectorTrust } from './calls/detector-trust.ts';
 import type { GreenUtilisation } from './lanes/green-utilisation.ts';
 import type { Standstill } from './lanes/parked-vehicles.ts';
 import type { PresenceZone, RunningGreen } from './lanes/presence-zones.ts';
+import type { StopLineFlow } from './lanes/split-failures.ts';
 import type { StandingQueues } from './lanes/standing-queues.ts';
 import type { EstimatorState } from './lanes/traffic-estimate.ts';
 import type { Platoon } from './links/platoon-forecast.ts';
@@ -28,6 +29,7 @@ export interface Context extends ArrivalsInput {
   readonly estimator: EstimatorState;
   readonly unseen: UnseenDemand;
   readonly dilemma: DilemmaExposure;
+  readonly stopLineFlows: readonly StopLineFlow[];
   readonly standing: StandingQueues;
   readonly greenUtilisation: GreenUtilisation;
   /** The stopped vehicles that have left green unused, and may be parked. */

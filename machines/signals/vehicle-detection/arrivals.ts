@@ -135,6 +135,7 @@ export const arrivalsMachine = setup({
       estimator: initialEstimatorState(intersection ?? { groups: [] }),
       standing: initialStandingQueues,
       dilemma: initialDilemmaExposure,
+      stopLineFlows: [],
       greens: [],
       zones: [],
       unannounced: [],
@@ -184,6 +185,7 @@ export const arrivalsMachine = setup({
     unannounced: [],
     standing: initialStandingQueues,
     dilemma: initialDilemmaExposure,
+    stopLineFlows: [],
   }),
   initial: 'blind',
   on: {

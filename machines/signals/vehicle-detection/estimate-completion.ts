@@ -8,6 +8,7 @@ import { describeActuations } from './calls/actuations.ts';
 import { pedestrianLanes } from './calls/pedestrian-demand.ts';
 import { recallVehicles } from './calls/recall.ts';
 import { addInferredDepartures, removeMaxedOutQueues } from './lanes/presence-zones.ts';
+import { updateSplitFailures } from './lanes/split-failures.ts';
 import { addQueueMeasurements, updateStandingQueues } from './lanes/standing-queues.ts';
 import { describeInside, type TrafficEstimate } from './lanes/traffic-estimate.ts';
 import { expectedFromNeighbours, forecastArrivalFactors } from './links/platoon-forecast.ts';
@@ -23,7 +24,10 @@ import { describeDetection, estimateUnseenDemand } from './unseen/unseen-demand.
 export const completeEstimate = (
   previous: Context,
   { intersection, event, diagnosis, read, expected, state }: Observation,
-): { estimate: TrafficEstimate; state: Pick<Context, 'unseen' | 'standing' | 'dilemma'> } => {
+): {
+  estimate: TrafficEstimate;
+  state: Pick<Context, 'unseen' | 'standing' | 'dilemma' | 'stopLineFlows'>;
+} => {
   const { lamps, links } = previous;
   const { estimator, platoons, zones } = state;
   const { recalled } = diagnosis;
@@ -66,6 +70,7 @@ export const completeEstimate = (
     ...observation,
     platoons,
   });
+  const splits = updateSplitFailures(previous.stopLineFlows, event, lamps);
   const estimate: TrafficEstimate = {
     ...expected,
     lanes,
@@ -79,6 +84,10 @@ export const completeEstimate = (
     ...(spillback.length > 0 && { spillback }),
     ...describeDetection(unseen),
     ...dilemma.estimate,
+    ...splits.estimate,
   };
-  return { estimate, state: { unseen, standing, dilemma: dilemma.exposure } };
+  return {
+    estimate,
+    state: { unseen, standing, dilemma: dilemma.exposure, stopLineFlows: splits.flows },
+  };
 };

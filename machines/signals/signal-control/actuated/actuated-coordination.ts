@@ -23,7 +23,6 @@ import {
   scheduleWalkEnds,
   withoutGroups,
 } from '../../intersection-model/walks.ts';
-import { listSaturatedGroups } from '../../vehicle-detection/lanes/saturated-groups.ts';
 import { activePriority } from '../stages/preemption-calls.ts';
 import { type ControllerState, findPlan } from '../stages/splits.ts';
 import {
@@ -35,7 +34,7 @@ import {
 } from '../stages/stage-change.ts';
 import { findDeadlines } from '../stages/waiting-limit.ts';
 import { createCallTest, hasActuation } from './detector-calls.ts';
-import { isExtendedInCycle, isGapBeforeYield } from './kept-cycle.ts';
+import { adaptDemand } from './kept-cycle.ts';
 import { areCompatible, type Cycle, nextForceOffMs, planWindowsOf } from './plan-windows.ts';
 import {
   chooseWindowStage,
@@ -81,36 +80,26 @@ const demandOf = (
   atMs: number,
 ): Demand => {
   const expected = isActuatedCoordination(state) ? state.expected : null;
-  const adapted = state.keepsCycle ? expected : null;
-  const saturated = adapted ? listSaturatedGroups(adapted) : [];
   const deadlines = findDeadlines(state, green.times, atMs);
   const transitId = activePriority(state.calls, atMs)?.group;
   const transit = cycle.groups.find(({ timing }) => timing.id === transitId);
   const isCalled = createCallTest(cycle, { expected, walks: state.walks });
-  return {
+  const demand: Demand = {
     isCalled: (planned) =>
       isCalled(planned) || (planned === transit && !planned.timing.group.onCall),
     // As in a NEMA controller, a standing queue extends a green too. The force-off limits the loss.
     isExtended: ({ timing: { group } }) =>
-      adapted
-        ? isExtendedInCycle(adapted, group)
-        : !expected || group.recall === 'maximum' || hasActuation(expected, group),
-    yieldsEarly: ({ fromMs, greenUntilMs, forceOffMs }) =>
-      !!adapted &&
-      isGapBeforeYield(adapted, green.times, {
-        leftMs: forceOffMs - atMs,
-        redMs: cycle.cycleMs - (greenUntilMs - fromMs),
-      }),
-    defersLateWalks:
-      !!adapted &&
-      cycle.phases.some((one) => !one.isCoordinated && !one.timing.isCrossing && isCalled(one)),
-    needsSpareTime: cycle.phases.some(
-      ({ isCoordinated, timing }) => isCoordinated && saturated.includes(timing.id),
-    ),
+      !expected || group.recall === 'maximum' || hasActuation(expected, group),
+    endsEarly: () => false,
+    hasFixedForceOff: (phase) => phase.hasFixedForceOff,
+    defersLateWalks: false,
     isCutShort: (group) => transit !== undefined && !areCompatible(group, transit),
     deadlineMs: ({ timing: { id } }) =>
       deadlines.find(({ group }) => group === id)?.atMs ?? Number.POSITIVE_INFINITY,
   };
+  return state.keepsCycle && expected
+    ? adaptDemand(demand, { cycle, expected, times: green.times, atMs })
+    : demand;
 };
 
 const choose = (state: ControllerState, cycle: Cycle, green: StartedGreen, atMs: number) =>

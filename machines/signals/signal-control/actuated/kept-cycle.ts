@@ -4,83 +4,131 @@
  *
  * If neither a sensor nor a neighbour reports the arrivals of a fast approach, each amber catches as
  * many drivers in the dilemma zone as any other. Only the number of ambers then decides their share,
- * so the intersection must not cycle faster than its plan. The same holds for a busy approach at a
- * signal with turn phases, for which the planner would need more gaps than the platoons leave.
- * Such an intersection runs actuated coordination, with these changes:
+ * so the intersection must not cycle faster than its plan. The same holds for a busy approach, whose
+ * platoons leave too few gaps. Such an intersection runs actuated coordination without yellow traps and
+ * with the clearance hold, and adapts its splits and its offset. Greens only ever end earlier than
+ * planned, and the time that they leave passes along the rings to whichever phase needs it:
  *
- * - It keeps no yellow trap, and has the clearance hold.
- * - A maximum recall gaps out.
- * - The coordinated green may yield early into an announced gap.
+ * - A green that the plan would hold, by coordination or a maximum recall, ends once its queue has left
+ *   and that costs less than holding it (`early-end.ts`).
+ * - While a waiting phase has a split failure, any other green ends with its queue.
+ * - A phase with a split failure has a fixed force-off. If it is a coordinated one, every other
+ *   force-off floats, because an amber that cuts a moving queue catches about twice as many drivers.
  * - A late walk interrupts no green, unless that green would otherwise rest.
- * - A saturated coordinated green gets all unused time, because an amber that cuts a moving queue
- *   catches about twice as many drivers.
  *
  * Rejected alternatives: the planner with a price that enforces the plan's share, which had more
- * delay than the plan itself; the cycle at every signal of a fast street, which lost all gain in
- * light traffic; and an early yield whenever the waiting vehicles outweigh the arrivals, which took
- * capacity from permitted turns.
+ * delay than the plan itself; and the cycle at every signal of a fast street, which lost all gain in
+ * light traffic.
  */
-import { sumOf } from '../../../../protocol/arithmetic.ts';
 import type { Group } from '../../../../protocol/district/district.ts';
-import { DEFAULT_PASSAGE_S } from '../../../../protocol/district/signal-rules.ts';
+import { statedMaxGreenS } from '../../../../protocol/district/signal-rules.ts';
 import { type GreenTimes, openGreenOf } from '../../intersection-model/green-times.ts';
+import { HEADWAY_S } from '../../intersection-model/lane-groups.ts';
 import {
   BUSY_APPROACH_VPH,
-  EARLY_YIELD,
-  PLATOON_LOOKAHEAD_S,
+  CYCLE_SATURATION_MAX,
+  EARLY_YIELD_S_MAX,
+  QUEUED_AFTER_S,
 } from '../../intersection-model/tuning.ts';
-import { hasOnlyTurnLanes } from '../../intersection-model/turn-index.ts';
 import type { TrafficEstimate } from '../../vehicle-detection/lanes/traffic-estimate.ts';
-import { type ControllerState, findPlan } from '../stages/splits.ts';
-import { hasActuation } from './detector-calls.ts';
-
-/** True if adaptive control must keep the plan's cycle. Pedestrian priority needs shorter ones. */
-export const needsCycle = (state: ControllerState, { wasNeeded = false }): boolean => {
-  const { intersection, expected } = state;
-  if (!findPlan(state)?.coordinated || intersection.pedestrianPriority) return false;
-  const fast = expected?.dilemma?.groups ?? [];
-  if (fast.some(({ perS, factors }) => perS > 0 && factors.length === 0)) return true;
-  const busyVph = BUSY_APPROACH_VPH[wasNeeded ? 'until' : 'from'];
-  return (
-    fast.some(({ perS }) => perS * 3600 > busyVph) &&
-    intersection.groups.some(({ id }) => hasOnlyTurnLanes(intersection, id))
-  );
-};
-
-/** True until a green gaps out. A maximum recall never uses its passage time, so that may be a dummy. */
-export const isExtendedInCycle = (expected: TrafficEstimate, group: Group): boolean => {
-  const passageS = Math.max(DEFAULT_PASSAGE_S, group.passageS ?? 0);
-  return hasActuation(expected, group.recall === 'maximum' ? { ...group, passageS } : group);
-};
+import { findFactors } from '../../vehicle-detection/unseen/dilemma-exposure.ts';
+import { type ControllerState, cycleMsOf, findPlan } from '../stages/splits.ts';
+import { isEarlyEndCheapest } from './early-end.ts';
+import type { Cycle, PlannedPhase } from './plan-windows.ts';
+import type { Demand } from './window-choice.ts';
 
 /**
- * True if the running greens have no queue, and an amber now meets fewer fast drivers than one at
- * any time until the yield point, which is `leftMs` ahead and begins a planned red of `redMs`.
+ * True if adaptive control must keep the plan's cycle. Pedestrian priority needs shorter ones. So does
+ * an approach that fills its maximum green, because each of its ambers would cut a moving queue.
  */
-export const isGapBeforeYield = (
-  expected: TrafficEstimate,
-  times: GreenTimes,
-  { leftMs, redMs }: { readonly leftMs: number; readonly redMs: number },
-): boolean => {
-  const leftS = Math.round(leftMs / 1000);
-  if (leftS <= 0 || leftS > PLATOON_LOOKAHEAD_S || leftMs > EARLY_YIELD.redShare * redMs)
+export const needsCycle = (state: ControllerState, { wasNeeded = false }): boolean => {
+  const dilemma = state.expected?.dilemma;
+  if (!dilemma || !findPlan(state)?.coordinated || state.intersection.pedestrianPriority)
     return false;
-  const isLit = (group: string) => openGreenOf(times, group) !== undefined;
-  if (hasQueue(expected, isLit)) return false;
-  const fast = (expected.dilemma?.groups ?? []).filter(({ group }) => isLit(group));
-  const [now = 0, ...later] = Array.from({ length: leftS + 1 }, (_, inS) =>
-    sumOf(fast.map(({ perS, factors }) => perS * (factors[inS] ?? 1))),
+  const edge = wasNeeded ? 'kept' : 'left';
+  return dilemma.groups.some(
+    ({ group, perS }) =>
+      perS * 3600 > (findFactors(dilemma, group) ? BUSY_APPROACH_VPH[edge] : 0) &&
+      perS * cycleMsOf(state) < CYCLE_SATURATION_MAX[edge] * 1000 * countServable(state, group),
   );
-  const marginPerS = EARLY_YIELD.savedShare * sumOf(fast.map(({ perS }) => perS));
-  return now <= Math.min(...later) && now + marginPerS < (later.at(-1) ?? 0);
 };
 
-/** The estimate drops the queue on a long zone at the maximum green, so an occupied loop counts too. */
-const hasQueue = (
-  { lanes, gaps = [] }: TrafficEstimate,
-  isLit: (group: string) => boolean,
-): boolean =>
-  gaps.some(({ groups, gapS }) => gapS === 0 && groups.some(isLit)) ||
-  lanes.some(({ vehicles }) =>
-    vehicles.some(({ groups, waitedS }) => waitedS > 0 && groups.some(isLit)),
+/** Returns the number of vehicles that a signal group's stated maximum lets it serve in one cycle. */
+const countServable = (state: ControllerState, id: string): number => {
+  const group = state.intersection.groups.find((one) => one.id === id);
+  const maxGreenS = group && statedMaxGreenS(group);
+  const { coordinated = [], fixedForceOffs = [] } = findPlan(state) ?? {};
+  if (!maxGreenS || [...coordinated, ...fixedForceOffs].includes(id)) return Infinity;
+  return (new Set(group.movements?.map(({ from }) => from)).size * maxGreenS) / HEADWAY_S;
+};
+
+interface Situation {
+  readonly cycle: Cycle;
+  readonly expected: TrafficEstimate;
+  readonly times: GreenTimes;
+  readonly atMs: number;
+}
+
+/** Returns the demand of actuated coordination with the rules of adaptive control. */
+export const adaptDemand = (
+  demand: Demand,
+  { cycle, expected, times, atMs }: Situation,
+): Demand => {
+  const isLit = (group: string) => openGreenOf(times, group) !== undefined;
+  const failed = cycle.phases.filter(
+    (one) => expected.splitFailures?.includes(one.timing.id) && canUseMoreTime(one),
   );
+  const hasFailedGreen = failed.some(({ timing }) => isLit(timing.id));
+  const isNeeded = failed.length > 0 && !hasFailedGreen;
+  const hasFailedMain = failed.some(({ isCoordinated }) => isCoordinated);
+  const hasHeldSide = cycle.phases.some(
+    (one) => !one.isCoordinated && one.hasFixedForceOff && isRecalled(one.timing.group),
+  );
+  return {
+    ...demand,
+    isExtended: (planned) =>
+      demand.isExtended(planned) &&
+      (!isNeeded ||
+        isRecalled(planned.timing.group) ||
+        !!expected.queued?.includes(planned.timing.id)),
+    endsEarly: (phase, { fromMs, greenUntilMs, forceOffMs }) => {
+      const { isCoordinated, overlaps } = phase;
+      const isHeld =
+        isCoordinated || [phase, ...overlaps].some((one) => isRecalled(one.timing.group));
+      // If no other phase will use the time, the green returns earlier by as much as it has ended.
+      const isShift = isCoordinated && !isNeeded && !hasHeldSide;
+      if (!isHeld || hasQueue(expected, isLit) || (hasFailedGreen && !isShift)) return false;
+      const leftS = Math.round((forceOffMs - atMs) / 1000);
+      if (isCoordinated && leftS > EARLY_YIELD_S_MAX[isShift ? 'shift' : 'transfer']) return false;
+      const plannedMs = cycle.cycleMs - (greenUntilMs - fromMs);
+      const redMs = isCoordinated ? Math.min(plannedMs, findLastRedMs(times, phase)) : plannedMs;
+      const redS = Math.round(redMs / 1000);
+      return isEarlyEndCheapest(expected, { isLit, leftS, redS, isShift, isNeeded });
+    },
+    hasFixedForceOff: (phase) =>
+      !hasFailedMain && (phase.hasFixedForceOff || failed.includes(phase)),
+    defersLateWalks: cycle.phases.some(
+      (one) => !one.isCoordinated && !one.timing.isCrossing && demand.isCalled(one),
+    ),
+  };
+};
+
+/** A floating force-off is what enforces a stated maximum green. */
+const canUseMoreTime = ({ isCoordinated, hasFixedForceOff, timing }: PlannedPhase): boolean =>
+  isCoordinated || hasFixedForceOff || statedMaxGreenS(timing.group) === undefined;
+
+const isRecalled = ({ recall }: Group): boolean => recall === 'maximum';
+
+/** The estimate adds a turn that waits for a gap, and a queue that stands before a short loop. */
+const hasQueue = ({ queued, lanes }: TrafficEstimate, isLit: (group: string) => boolean): boolean =>
+  queued !== undefined ||
+  lanes.some(
+    ({ vehicles: [first] }) => first && first.waitedS >= QUEUED_AFTER_S && first.groups.some(isLit),
+  );
+
+/** Returns the time between the last two greens of a phase, if it has had two. */
+const findLastRedMs = (times: GreenTimes, { timing }: PlannedPhase): number => {
+  const [earlier, last] = times[timing.id]?.slice(-2) ?? [];
+  const redMs = last && earlier?.untilMs ? last.fromMs - earlier.untilMs : 0;
+  return redMs > 0 ? redMs : Number.POSITIVE_INFINITY;
+};

@@ -25,6 +25,7 @@ import {
 } from '../../intersection-model/green-times.ts';
 import type { GreenHold } from '../../intersection-model/stage-sequence.ts';
 import { timingTableOf } from '../../intersection-model/timing-table.ts';
+import { EARLY_YIELD_S_MAX } from '../../intersection-model/tuning.ts';
 import {
   areCompatible,
   lastOpenedWindow,
@@ -49,15 +50,17 @@ import {
 
 /** Tolerance for comparing a time with the plan, because cycle time is corrected now and then. */
 const TOLERANCE_MS = 300;
+/** An earlier gap-out was the planner's, before the signal began to keep its cycle. */
+const EARLY_YIELD_MS_MAX = (EARLY_YIELD_S_MAX.shift + 1) * 1000;
 
 /** The demand of each signal group. */
 export interface Demand extends RingDemand {
-  /** True if a coordinated group may gap out before the yield point of this window. */
-  readonly yieldsEarly: (window: Window) => boolean;
+  /** True if a green gaps out although coordination or a recall would hold it in this window. */
+  readonly endsEarly: (phase: PlannedPhase, window: Window) => boolean;
   /** True if a walk that would interrupt a green waits for the next one. */
   readonly defersLateWalks: boolean;
-  /** True if the coordinated groups need all unused time, so that every force-off floats. */
-  readonly needsSpareTime: boolean;
+  /** True if a phase may use the time that earlier ones have left. */
+  readonly hasFixedForceOff: (phase: PlannedPhase) => boolean;
   /** True if a transit vehicle is waiting for the group's green to end. */
   readonly isCutShort: (group: PlannedGroup) => boolean;
   /** Returns the latest start of the group that keeps the waiting limit. */
@@ -148,7 +151,8 @@ export const findServedWindow = (
   startMs: number,
 ): Window => {
   const opened = lastOpenedWindow(cycle, group, atMs);
-  const window = nextWindow(cycle, group, 'untilMs', startMs + TOLERANCE_MS);
+  const afterMs = Math.max(startMs, findYieldedWindow({ cycle, times }, group)?.untilMs ?? startMs);
+  const window = nextWindow(cycle, group, 'untilMs', afterMs + TOLERANCE_MS);
   // A green that started out of turn, for example for a preemption, must not delay a coordinated
   // group that comes first. It counts as a late green of its previous window.
   const isOutOfTurn = cycle.phases.some((other) => {
@@ -157,6 +161,19 @@ export const findServedWindow = (
     return due.untilMs <= window.fromMs + 1 && !hasGreenAfter(times, other.timing.id, due.fromMs);
   });
   return isOutOfTurn || opened.untilMs > window.untilMs ? opened : window;
+};
+
+/** Returns the window that a coordinated group has left early. It returns for the next, however soon. */
+const findYieldedWindow = (
+  { cycle, times }: Pick<Situation, 'cycle' | 'times'>,
+  group: PlannedGroup,
+): Window | undefined => {
+  const [earlier, last] = times[group.timing.id]?.slice(-2) ?? [];
+  if (!group.isCoordinated || !last || earlier?.end?.reason !== GAP_OUT.reason) return undefined;
+  const endMs = earlier.untilMs ?? last.fromMs;
+  const window = nextWindow(cycle, group, 'untilMs', endMs);
+  const isYield = endMs < last.fromMs && window.forceOffMs - endMs < EARLY_YIELD_MS_MAX;
+  return isYield ? window : undefined;
 };
 
 /**
@@ -197,10 +214,10 @@ const timeLitTurn = (
     return { ...unplanned, holdsUntilMs, rule: 'walkTime', end: forceOff('plan') };
   }
   const { isCoordinated } = group;
-  const hasFixedForceOff = group.hasFixedForceOff && !situation.demand.needsSpareTime;
-  const hasGap = isCoordinated
-    ? situation.demand.yieldsEarly(window)
-    : ![group, ...group.overlaps].some(situation.demand.isExtended);
+  const hasFixedForceOff = situation.demand.hasFixedForceOff(group);
+  const hasGap =
+    situation.demand.endsEarly(group, window) ||
+    (!isCoordinated && ![group, ...group.overlaps].some(situation.demand.isExtended));
   if (hasGap) return { ...unplanned, holdsUntilMs: minimumMs, rule: 'minimumGreen', end: GAP_OUT };
   // A floating force-off moves forward with an early start, so unused time goes to the coordinated
   // groups.

@@ -24,6 +24,7 @@ import {
   LATER_AMBER_FACTOR,
 } from '../../intersection-model/tuning.ts';
 import type { TrafficEstimate } from '../../vehicle-detection/lanes/traffic-estimate.ts';
+import { findFactors } from '../../vehicle-detection/unseen/dilemma-exposure.ts';
 import type { StageTable } from './stage-table.ts';
 
 export interface AmberCost {
@@ -52,10 +53,11 @@ export const listAmberCosts = (
   const flowPerS = sumOf(dilemma.groups.map(({ perS }) => perS));
   return dilemma.groups
     .filter(({ group }) => lampIn(stage, group))
-    .map(({ group, perS, factors }) => {
-      const laterFactor = factors.length > 0 ? LATER_AMBER_FACTOR : 1;
+    .map(({ group, perS }) => {
+      const factors = findFactors(dilemma, group);
+      const laterFactor = factors ? LATER_AMBER_FACTOR : 1;
       const costAt = (endS: number) => {
-        const caughtS = cycleS * (factors[Math.round(endS)] ?? laterFactor);
+        const caughtS = cycleS * (factors?.[Math.round(endS)] ?? laterFactor);
         const unsavedS = Math.max(0, AMBER_SAVING_S_MAX - endS);
         return ((weight * perS) / flowPerS) * (caughtS + unsavedS);
       };

@@ -12,7 +12,6 @@ import {
 import type { Green } from '../../intersection-model/stage-sequence.ts';
 import { timingTableOf } from '../../intersection-model/timing-table.ts';
 import { SATURATED } from '../../intersection-model/tuning.ts';
-import { listSaturatedGroups } from '../../vehicle-detection/lanes/saturated-groups.ts';
 import type { TrafficEstimate } from '../../vehicle-detection/lanes/traffic-estimate.ts';
 import { type ControllerState, TIMER_MARGIN_MS } from './splits.ts';
 import { COMMAND_LEAD_MS } from './stage-change.ts';
@@ -77,7 +76,7 @@ export const delayForClearance = (
  * cut moving queues, which puts more drivers into the dilemma zone than the plan does.
  */
 const findHoldLimitMs = ({ keepsCycle, expected }: ControllerState): number =>
-  keepsCycle && expected && listSaturatedGroups(expected).length > 0
+  keepsCycle && expected?.lanes.some(({ vehicles }) => vehicles.length >= SATURATED.vehicles)
     ? SATURATED.holdMs
     : GREEN_DELAY_MS_MAX;
 

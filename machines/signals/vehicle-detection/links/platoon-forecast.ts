@@ -16,7 +16,7 @@
  * forecast can therefore delay a detected vehicle no longer than real traffic could. Without
  * forecasts, the planner uses the detected vehicles and the measured flows.
  *
- * The planner also places the ambers of fast roads in announced gaps (`dilemma-exposure.ts`). A false
+ * The ambers of fast roads are also placed in announced gaps (`dilemma-exposure.ts`). A false
  * gap can therefore put more drivers into the dilemma zone, but shortens no amber.
  *
  * Rejected alternatives: looking further ahead without main-street priority, which added delay and
@@ -139,18 +139,21 @@ const listInflows = (
     const freeMps = speedMps * FREE_SPEED_SHARE;
     const rangeS = findRangeM(read, toGroups) / freeMps;
     const lossS = PLATOON_LOSS_S[rangeS < ADVANCE_TRAVEL_S_MIN ? 'atStopLine' : 'withAdvance'];
+    const travelS = lengthM / freeMps + lossS;
     return {
       platoon,
       linkFlows,
       arrivalsPerS: linkFlows.reduce((sum, one) => sum + one.perS, 0),
       rangeS,
-      etasS: platoon.departMs.map((ms) => (ms - at) / 1000 + lengthM / freeMps + lossS),
+      travelS,
+      etasS: platoon.departMs.map((ms) => (ms - at) / 1000 + travelS),
     };
   });
 
 /**
  * Returns the arrivals of each signal group at each of `timesS`, as multiples of its mean flow, if its
  * upstream neighbour sends forecasts. The share that the neighbour does not announce arrives evenly.
+ * Times beyond the travel time of the link are omitted, because their vehicles have yet to leave.
  */
 export const forecastArrivalFactors = (
   platoons: readonly Platoon[],
@@ -163,9 +166,10 @@ export const forecastArrivalFactors = (
   );
   const inflows = listInflows(current, neighbourhood, observation);
   return new Map(
-    inflows.flatMap(({ platoon: { perS }, linkFlows, arrivalsPerS, etasS }) => {
+    inflows.flatMap(({ platoon: { perS }, linkFlows, arrivalsPerS, etasS, travelS }) => {
       const share = Math.min(1, perS / arrivalsPerS);
-      const factors = timesS.map((atS) => {
+      const knownS = timesS.filter((atS) => atS === 0 || atS <= travelS - PLATOON_SPREAD_S);
+      const factors = knownS.map((atS) => {
         const arriving = etasS.filter((etaS) => Math.abs(etaS - atS) < PLATOON_SPREAD_S).length;
         return 1 - share + (share * arriving) / (2 * PLATOON_SPREAD_S * perS);
       });

@@ -13,9 +13,9 @@ import { DILEMMA_ZONE } from '../../../../protocol/district/signal-rules.ts';
 import { DILEMMA_ZONE_S, fastMovementsOf } from '../../intersection-model/fast-movements.ts';
 import { freeSpeedOf } from '../../intersection-model/lane-index.ts';
 import {
+  ANNOUNCED_S_MAX,
   DILEMMA_DECAY_S,
   DILEMMA_REACH_SHARE,
-  PLATOON_LOOKAHEAD_S,
   UNANNOUNCED_SHARE,
 } from '../../intersection-model/tuning.ts';
 import type { TrafficEstimate } from '../lanes/traffic-estimate.ts';
@@ -46,7 +46,7 @@ interface Observation {
 
 /** The arrival times of the drivers that an amber would catch now, and in each further second. */
 const ARRIVALS_S = Array.from(
-  { length: PLATOON_LOOKAHEAD_S + 1 },
+  { length: ANNOUNCED_S_MAX },
   (_, inS) => inS + DILEMMA_ZONE.fromS + DILEMMA_ZONE_S / 2,
 );
 
@@ -64,35 +64,39 @@ export const updateDilemmaExposure = (
   const kept = 1 - read.stepS / DILEMMA_DECAY_S;
   const drivers = kept * previous.drivers + sumOf(ended.map((one) => one.drivers));
   const vehicles = kept * previous.vehicles + read.stepS * flowPerS;
+  const announced = listAnnouncedGroups(neighbourhood, observation);
   const exposed = groups
     .filter(({ group }) => isGreen(lamps[group]))
-    .map(({ group, perS, factors: [factor = 1] }) => ({
+    .map(({ group, perS }) => ({
       group,
-      drivers: perS * DILEMMA_ZONE_S * factor,
+      drivers: perS * DILEMMA_ZONE_S * (findFactors({ announced }, group)?.[0] ?? 1),
     }));
   return {
     exposure: { exposed, drivers, vehicles },
-    estimate: { dilemma: { share: drivers / vehicles, groups } },
+    estimate: { dilemma: { share: drivers / vehicles, groups, announced } },
   };
 };
 
+type Dilemma = NonNullable<TrafficEstimate['dilemma']>;
+
+/** Returns the announced arrivals of a signal group, if a neighbour announces them. */
+export const findFactors = ({ announced }: Pick<Dilemma, 'announced'>, group: string) =>
+  announced.find((one) => one.group === group)?.factors;
+
 /** Lists the fast through groups whose sensors do not cover the dilemma zone. */
-const listUnseenGroups = (neighbourhood: Neighbourhood, observation: Observation) => {
-  const { intersection } = neighbourhood;
-  const { read, expected, platoons } = observation;
+const listUnseenGroups = ({ intersection }: Neighbourhood, { read, expected }: Observation) => {
   const reachS = DILEMMA_REACH_SHARE * DILEMMA_ZONE.untilS;
   const unseen = fastMovementsOf(intersection).filter(
     ({ lane, group }) => findRangeM(read, [group]) < reachS * freeSpeedOf(intersection, lane),
   );
-  if (unseen.length === 0) return [];
-  const announced = forecastArrivalFactors(platoons, neighbourhood, observation, ARRIVALS_S);
-  return expected.flows
-    .filter(({ group }) => unseen.some((one) => one.group === group))
-    .map(({ group, perS }) => ({
-      group,
-      perS,
-      factors: (announced.get(group) ?? []).map(
-        (factor) => UNANNOUNCED_SHARE + (1 - UNANNOUNCED_SHARE) * factor,
-      ),
-    }));
+  return expected.flows.filter(({ group }) => unseen.some((one) => one.group === group));
 };
+
+/** A link that is shorter than the dilemma zone announces nothing in time. */
+const listAnnouncedGroups = (neighbourhood: Neighbourhood, observation: Observation) =>
+  [...forecastArrivalFactors(observation.platoons, neighbourhood, observation, ARRIVALS_S)]
+    .filter(([, factors]) => factors.length > 0)
+    .map(([group, factors]) => ({
+      group,
+      factors: factors.map((factor) => UNANNOUNCED_SHARE + (1 - UNANNOUNCED_SHARE) * factor),
+    }));

@@ -19,8 +19,9 @@ interface Situation {
   readonly isFree?: boolean;
 }
 
-const choose = ({ share, factors = [], waiting = 2, overdue = [], isFree }: Situation) => {
-  const dilemma = { share, groups: [{ group: 'a', perS: 0.3, factors }] };
+const choose = ({ share, factors, waiting = 2, overdue = [], isFree }: Situation) => {
+  const announced = factors ? [{ group: 'a', factors }] : [];
+  const dilemma = { share, groups: [{ group: 'a', perS: 0.3 }], announced };
   const expected = traffic([], new Array(waiting).fill(0), { dilemma, overdue });
   const own = { id: junction.id, offsetS: 0, splits: [], ...(isFree && { free: true as const }) };
   const plan = { id: 'day', cycleS: CYCLE_S, intersections: [own] };

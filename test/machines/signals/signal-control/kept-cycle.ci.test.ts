@@ -22,16 +22,19 @@ const adaptive = (changes?: Record<string, Partial<Group>>): Intersection => ({
   ...dualRing(changes),
   control: 'adaptive',
 });
-const UNANNOUNCED = { group: '2', perS: 0.3, factors: [] };
-/** An approach whose neighbour announces a gap in these seconds of each cycle, and else a platoon. */
+/** A neighbour announces a gap in these seconds of each cycle, and else a platoon. */
 const announce = (group: string, second: number, [fromS, untilS] = [0, 0]) => ({
   group,
-  perS: 0.3,
-  factors: Array.from({ length: 21 }, (_, inS) => {
+  factors: Array.from({ length: 45 }, (_, inS) => {
     const atS = (second + inS) % 100;
     return atS >= fromS && atS < untilS ? 0.25 : 1.5;
   }),
 });
+/** The estimate of a signal at which only this group is fast, and has traffic. */
+const fast = (group: string, vph: number, ...announced: ReturnType<typeof announce>[]) => {
+  const flows = [{ group, perS: vph / 3600 }];
+  return { flows, dilemma: { share: 0, groups: flows, announced } };
+};
 const queue = (group: string, length = 1, waitedS = 0) => ({
   lane: group,
   vehicles: Array.from({ length }, () => ({ groups: [group], etaS: 0, waitedS })),
@@ -45,7 +48,7 @@ const run = (
     plan,
     traffic: () => ['4'],
     seconds: 400,
-    estimate: (second) => ({ dilemma: { share: 0, groups: [UNANNOUNCED] }, ...estimate(second) }),
+    estimate: (second) => ({ ...fast('2', 1080), ...estimate(second) }),
     ...rest,
   });
 
@@ -61,19 +64,22 @@ test('a fast approach that nobody announces gets one amber in each cycle', () =>
   expect(listMainEndsS(run(() => ({}), { traffic: bothWait }))).toEqual(YIELD_POINTS_S);
 });
 
+/** The side street has one lane, which serves 360 vehicles an hour in the plan's cycle. */
+const withLane = adaptive({
+  4: { maxGreenS: 20, movements: [{ link: 0, from: 'side', to: 'exit', direction: 's' }] },
+});
+
+test('a fast side street keeps the cycle while its maximum green serves it', () => {
+  const options = { intersection: withLane, traffic: bothWait };
+  expect(listMainEndsS(run(() => fast('4', 240), options))).toEqual(YIELD_POINTS_S);
+});
+
 const { coordinated: _, ...pretimed } = plan;
 
 test.each<[string, Parameters<typeof run>[0], Parameters<typeof run>[1]]>([
-  [
-    'every fast approach is announced',
-    (atS) => ({ dilemma: { share: 0, groups: [announce('2', atS)] } }),
-    {},
-  ],
-  [
-    'the fast approach has no traffic',
-    () => ({ dilemma: { share: 0, groups: [{ ...UNANNOUNCED, perS: 0 }] } }),
-    {},
-  ],
+  ['every fast approach is announced', (atS) => fast('2', 1080, announce('2', atS)), {}],
+  ['the fast approach has no traffic', () => fast('2', 0), {}],
+  ['the fast approach fills its maximum green', () => fast('4', 340), { intersection: withLane }],
   ['the plan coordinates no signal group', () => ({}), { plan: pretimed }],
   [
     'pedestrians have priority',
@@ -86,27 +92,17 @@ test.each<[string, Parameters<typeof run>[0], Parameters<typeof run>[1]]>([
 });
 
 test('a signal returns to the cycle when its neighbour falls silent', () => {
-  const estimate = (atS: number) =>
-    atS < 120 ? { dilemma: { share: 0, groups: [announce('2', atS)] } } : {};
+  const estimate = (atS: number) => (atS < 120 ? fast('2', 1080, announce('2', atS)) : {});
   expect(listMainEndsS(run(estimate, { traffic: bothWait })).slice(-2)).toEqual([254, 354]);
 });
 
-/** Phase 1 is the arrow of a turn lane. */
-const withArrow = adaptive({
-  1: { movements: [{ link: 0, from: 'bay', to: 'exit', direction: 'l' }] },
-});
-
 test.each([
-  ['keeps the cycle at a signal with turn phases', withArrow, [1300, 1300], true],
-  ['keeps it while its flow falls a little', withArrow, [1300, 1100], true],
-  ['is free of it once its flow has fallen further', withArrow, [1300, 900], false],
-  ['is free of it without turn phases', adaptive(), [1300, 1300], false],
-])('a busy announced approach %s', (_, intersection, [firstVph = 0, laterVph = 0], keepsCycle) => {
-  const estimate = (atS: number) => {
-    const perS = (atS < 50 ? firstVph : laterVph) / 3600;
-    return { dilemma: { share: 0, groups: [{ ...announce('2', atS), perS }] } };
-  };
-  const endsS = listMainEndsS(run(estimate, { intersection, traffic: bothWait }));
+  ['keeps the cycle', [1300, 1300], true],
+  ['keeps it while its flow falls a little', [1300, 1100], true],
+  ['is free of it once its flow has fallen further', [1300, 900], false],
+])('a busy announced approach %s', (_, [firstVph = 0, laterVph = 0], keepsCycle) => {
+  const estimate = (atS: number) => fast('2', atS < 50 ? firstVph : laterVph, announce('2', atS));
+  const endsS = listMainEndsS(run(estimate, { traffic: bothWait }));
   expect(endsS.length === YIELD_POINTS_S.length).toBe(keepsCycle);
 });
 
@@ -132,38 +128,70 @@ test.each([
   expect(periodsOf('walk').at(-1)?.[0]).toBeCloseTo(startS, 0);
 });
 
-test('a maximum recall gaps out', () => {
-  const intersection = adaptive({ 4: { recall: 'maximum' } });
-  expect(run(() => ({}), { intersection, traffic: () => [] }).cycleAt(200)['4']).toBe('60-65');
+test.each<[string, Partial<TrafficEstimate>, string]>([
+  ['ends without traffic', {}, '60-65'],
+  ['goes on while it has a queue', { queued: ['4'] }, '60-82'],
+  ['goes on for arrivals that outweigh the main street', fast('4', 900), '60-82'],
+  [
+    'ends for a main street that outweighs its arrivals',
+    { ...fast('4', 200), lanes: [queue('2', 20, 30)] },
+    '60-65',
+  ],
+])('a maximum recall %s', (_, fields, green) => {
+  const intersection = adaptive({ 4: { recall: 'maximum', assumedMaxGreenS: 40 } });
+  const options = { intersection, traffic: () => [] };
+  expect(run(() => fields, options).cycleAt(200)['4']).toBe(green);
 });
 
-const withGap = (gap: [number, number]) => (atS: number) => ({
-  dilemma: { share: 0, groups: [UNANNOUNCED, announce('6', atS, gap)] },
-});
+const withGap = (gap: [number, number]) => (atS: number) =>
+  fast('2', 1300, announce('2', atS, gap));
+/** The side street has a call, but nothing extends its green. */
+const briefCalls = { traffic: () => ['4'], etaS: 9 };
 
 test.each<[string, [number, number], number]>([
-  ['yields early into an announced gap', [48, 52], 48],
-  ['ignores a gap long before its yield point', [20, 35], 54],
-  ['waits for its yield point if the gap lasts until then', [48, 60], 54],
-])('the main street %s', (_, gap, endS) => {
-  expect(listMainEndsS(run(withGap(gap)))).toEqual([100 + endS, 200 + endS, 300 + endS]);
+  ['moves its red into an announced gap', [38, 52], 38],
+  ['ignores a gap long before its yield point', [2, 16], 54],
+  ['waits for its yield point if the gap begins there', [54, 70], 54],
+])('the main street %s, and has one amber in each cycle', (_, gap, endS) => {
+  const endsS = listMainEndsS(run(withGap(gap), briefCalls));
+  expect(endsS.filter((atS) => atS > 200)).toEqual([200 + endS, 300 + endS]);
 });
 
 test.each<[string, Partial<TrafficEstimate>]>([
-  ['a queue', { lanes: [queue('4'), queue('2', 1, 30)] }],
-  ['an occupied stop line', { gaps: [{ groups: ['2'], gapS: 0 }] }],
+  ['a moving queue', { queued: ['2'] }],
+  ['a vehicle that still waits', { lanes: [queue('4'), queue('2', 1, 30)] }],
 ])('the main street does not yield early with %s', (_, fields) => {
-  const estimate = (atS: number) => ({ ...withGap([48, 52])(atS), ...fields });
-  expect(listMainEndsS(run(estimate))).toEqual(YIELD_POINTS_S);
+  const estimate = (atS: number) => ({ ...withGap([38, 52])(atS), ...fields });
+  expect(listMainEndsS(run(estimate, briefCalls))).toEqual(YIELD_POINTS_S);
 });
 
-test.each([
-  ['keeps its fixed force-off beside a short queue on the main street', 9, '60-96'],
-  ['leaves unused time to a saturated main street', 10, '60-82'],
-])('the side street %s', (_, length, green) => {
-  const lanes = [queue('4'), queue('2', length)];
+test('a gap that is not announced again lets no wait exceed the limit', () => {
+  const intersection = { ...adaptive({ 4: { skipWhenEmpty: false } }), maxWaitS: 100 };
+  const estimate = (atS: number) => withGap(atS < 260 ? [26, 44] : [0, 0])(atS);
+  const greens = run(estimate, { ...briefCalls, intersection, seconds: 500 }).periodsOf('4');
+  expect(listMainEndsS(run(estimate, { ...briefCalls, intersection }))).toContain(226);
+  const waitsS = greens.slice(1).map(([fromS], k) => fromS - (greens[k]?.[1] ?? 0));
+  expect(Math.max(...waitsS)).toBeLessThanOrEqual(100);
+});
+
+const assumedMaximum = adaptive({ 4: { maxGreenS: 22, assumedMaxGreenS: 22 } });
+
+test.each<[string, Intersection, string[], string]>([
+  ['gets the spare time of the main street', assumedMaximum, ['4'], '40-96'],
+  ['keeps a stated maximum', adaptive({ 4: { maxGreenS: 22 } }), ['4'], '60-82'],
+  ['gets no more than its split if the main street fails too', assumedMaximum, ['2', '4'], '60-82'],
+])('a side street with a split failure %s', (_, intersection, splitFailures, green) => {
+  const estimate = (atS: number) => ({ splitFailures, ...(atS % 100 > 40 && { queued: ['4'] }) });
+  expect(run(estimate, { intersection }).cycleAt(200)['4']).toBe(green);
+});
+
+test.each<[string, Partial<TrafficEstimate>, string]>([
+  ['keeps its fixed force-off', {}, '60-96'],
+  ['leaves unused time to a failing main street', { splitFailures: ['2'], queued: ['4'] }, '60-82'],
+  ['ends with its queue for a failing main street', { splitFailures: ['2'] }, '60-65'],
+])('the side street %s', (_, fields, green) => {
   const options = { plan: { ...plan, fixedForceOffs: ['4'] } };
-  expect(run(() => ({ lanes }), options).cycleAt(200)['4']).toBe(green);
+  expect(run(() => fields, options).cycleAt(200)['4']).toBe(green);
 });
 
 test.each([

@@ -13,13 +13,19 @@ const FLOW_PER_S = 0.3;
 const movements = [{ link: 0, from: 'main', to: 'out', direction: 's' }];
 
 /** Returns the mean share in the second of two hours, in which a green ends once in each cycle. */
-const estimateShare = ({ cycleS = 100, speedMps = 20, loopM = 0, isAnnounced = false }) => {
+const estimateShare = ({
+  cycleS = 100,
+  speedMps = 20,
+  loopM = 0,
+  isAnnounced = false,
+  lengthM = 800,
+}) => {
   const groups = [vehicles('main', { speedMps, movements }), vehicles('side')];
   const intersection = {
     ...fromStages(groups, { stages: ['main', 'side'] }),
     lanes: [{ id: 'main', speedMps }],
   };
-  const links = [{ from: 'up', to: intersection.id, lengthM: 800, speedMps, toGroups: ['main'] }];
+  const links = [{ from: 'up', to: intersection.id, lengthM, speedMps, toGroups: ['main'] }];
   const loop = { lanes: ['main'], groups: ['main'], passed: 0, occupancy: 0, gapS: 9 };
   const place = loopM > 0 ? 'advance' : 'stopLine';
   const read: SensorFrame = {
@@ -54,6 +60,7 @@ test.each([
   ['3 s in each cycle', { cycleS: 100 }, 0.03],
   ['twice as many with half the cycle', { cycleS: 50 }, 0.06],
   ['as many with a loop that covers only part of the zone', { loopM: 70 }, 0.03],
+  ['as many behind a link too short to announce them', { isAnnounced: true, lengthM: 80 }, 0.03],
   ['few in announced gaps', { isAnnounced: true }, 0.03 * UNANNOUNCED_SHARE],
 ])('ambers catch the arrivals of %s', (_, street, share) => {
   expect(estimateShare(street)).toBeCloseTo(share, 3);
