@@ -64,7 +64,7 @@ export interface LaneTrack {
   readonly yields: boolean;
   /** Time that a vehicle still needs to clear after it may have waited for oncoming traffic. */
   readonly clearingS?: number;
-  /** Time for which a vehicle from a turn lane may still be waiting inside for a gap. */
+  /** Time for which a vehicle from a turn lane, or from a blocked lane, may still be waiting inside for a gap. */
   readonly yieldingS?: number;
   /** Time since the stop-line loop of a turn lane last showed that the lane had no queue. */
   readonly queuedS?: number;
@@ -133,6 +133,11 @@ export interface LaneStep extends LaneContext {
  */
 const PROTECTED_CLEAR_S = 1;
 const PERMISSIVE_CLEAR_S = 5;
+/**
+ * A vehicle that stands at the stop line of a shared lane for `afterS` of green is behind several
+ * waiting turns. All of them, and the through traffic between them, need `clearS` to leave.
+ */
+const BLOCKED_LANE = { afterS: 2, clearS: 7 };
 export const CARS_MAX = 100;
 
 /**
@@ -165,7 +170,8 @@ export const listGroupsInside = (
  *
  * Turns reject gaps of up to `TURN_GAP_S`, and may start only at the end of their amber, so a turn
  * lane's time also restarts then. On a shared lane, the last vehicle has mostly gone straight on.
- * Waiting for its amber too added a third to the delay in SUMO's cologne1 scenario.
+ * Waiting for its amber too added a third to the delay in SUMO's cologne1 scenario, so a shared lane
+ * does that only once it is blocked. Without that, cologne3 locked up in about one run of ten.
  *
  * A turn can also wait with its rear on the stop-line loop, and leave it only as the green ends. It
  * starts from rest, so it needs the whole clearance time even if its signal is red by then.
@@ -179,15 +185,17 @@ export const trackClearance = (
   const hasDeparture = track.noDepartureS === 0;
   const mustYield = hasOncoming && track.yields;
   // A long zone counts no departure while the next turn keeps it occupied.
-  const entersToYield = track.yields && (hasDeparture || isOccupied) && isTurnLane(lane);
+  const entersToYield =
+    track.yields &&
+    (isTurnLane(lane) ? hasDeparture || isOccupied : track.idleS >= BLOCKED_LANE.afterS);
   const isYielding = entersToYield || (mustYield && wasYieldingS > 0);
   const yieldingS = isYielding ? TURN_GAP_S : Math.max(0, wasYieldingS - stepS);
   const isAmber = track.yields && !track.groups.some((group) => isGreen(lamps[group]));
-  const waitsForRed = isAmber && wasClearingS > 0 && isTurnLane(lane);
+  const waitsForRed = isAmber && wasClearingS > 0 && (isTurnLane(lane) || wasYieldingS > 0);
   const waits = (mustYield && (isYielding || mayBeInside(track))) || waitsForRed;
   const startsFromRest = previous.yields && previous.isStopped && hasDeparture;
-  const clearingS =
-    waits || startsFromRest ? PERMISSIVE_CLEAR_S : Math.max(0, wasClearingS - stepS);
+  const fullS = yieldingS > 0 && !isTurnLane(lane) ? BLOCKED_LANE.clearS : PERMISSIVE_CLEAR_S;
+  const clearingS = Math.max(waits || startsFromRest ? fullS : 0, wasClearingS - stepS);
   const isIdle = yieldingS + clearingS + wasYieldingS + wasClearingS === 0;
   return isIdle ? track : { ...track, clearingS, yieldingS };
 };

@@ -158,6 +158,12 @@ describe('a turn that has met oncoming traffic', () => {
     expect([4, 5].map((redS) => isInside(withArrow, green, redS))).toEqual([true, false]);
   });
 
+  test('is inside until 6 s after its amber if it blocks a lane with through traffic', () => {
+    const shared = createJunction([PERMISSIVE], 's');
+    const green = [...QUEUE, ...repeat(6, { left, stand: ['W_2'], leave: ['E_0'] })];
+    expect([6, 7].map((redS) => isInside(shared, green, redS))).toEqual([true, false]);
+  });
+
   test('has left if the oncoming traffic ended before the green', () => {
     expect(isInside(withArrow, [...QUEUE, ...oncoming(5, 2), ...repeat(6, { left })], 1)).toBe(
       false,
