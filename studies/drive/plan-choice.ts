@@ -110,10 +110,21 @@ const findRecordedPlan = (plans: readonly Plan[], recorded: RecordedPlan): Plan 
   return (same.length > 0 ? same : plans).find(({ id }) => id === recorded.id) ?? same[0];
 };
 
-/** True if a plan has an effect on some intersection. */
-export const usesPlans = ({ plans = [], intersections }: DistrictFile): boolean =>
-  plans.length > 0 &&
-  intersections.some((one) => one.control === 'coordinated' || one.nodes || one.mainStreetPriority);
+/** True if a plan has an effect on some intersection. Adaptive control reads its coordinated groups. */
+export const usesPlans = ({ plans = [], intersections }: DistrictFile): boolean => {
+  const entries = plans.flatMap((plan) => plan.intersections);
+  const coordinated = new Set(entries.flatMap((one) => (one.coordinated ? one.id : [])));
+  return (
+    plans.length > 0 &&
+    intersections.some(
+      ({ id, control = 'adaptive', nodes, mainStreetPriority }) =>
+        control === 'coordinated' ||
+        nodes ||
+        mainStreetPriority ||
+        (control === 'adaptive' && coordinated.has(id)),
+    )
+  );
+};
 
 /**
  * Warns of intersections whose control mode ignores the plans. A single plan that nobody asked for

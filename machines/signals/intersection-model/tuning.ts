@@ -96,7 +96,7 @@ export const EARLY_YIELD_S_MAX = { shift: 30, transfer: 20 };
  */
 export const EARLY_END = {
   /** A driver in the dilemma zone. */
-  caughtS: 300,
+  caughtS: 1000,
   /** The share of the waiting vehicles that start earlier. Fixed force-offs delay the others anyway. */
   waitingShare: 0.7,
   /** A phase with a split failure counts as this many further waiting vehicles. */

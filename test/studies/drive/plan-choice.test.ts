@@ -157,6 +157,17 @@ test.each<[Control[], number, RegExp]>([
   expect(findIgnoredPlans(file, undefined).join()).toMatch(warning);
 });
 
+test('adaptive control does not ignore a plan with coordinated groups', () => {
+  const empty = { groups: [], conflicts: [], yields: [], stages: [] };
+  const entry = { id: 'x1', offsetS: 0, splits: [], coordinated: ['main'] };
+  const file: DistrictFile = {
+    name: 'town',
+    plans: [{ ...createPlan('am'), intersections: [entry] }],
+    intersections: [{ ...empty, id: 'x1', position: [0, 0], control: 'adaptive' }],
+  };
+  expect(findIgnoredPlans(file, undefined)).toEqual([]);
+});
+
 test('the summary says so if the nodes did not adopt the selected plan', () => {
   const periods = [{ atS: 0, plan: 'computed' }];
   expect(describePlans({ selectedBy: 'option', selected: 'am', periods })).toBe(

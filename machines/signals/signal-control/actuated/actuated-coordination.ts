@@ -66,7 +66,7 @@ export const findCycle = (state: ControllerState): Cycle | null => {
   );
   if (!needsWindows) return null;
   const originMs = Math.round(plan.offsetS * 1000 - (offsetMs ?? 0));
-  return { ...planWindowsOf(intersection, plan), originMs };
+  return { ...planWindowsOf(intersection, plan), originMs, yieldsOnce: !!state.keepsCycle };
 };
 
 /** True if sensors end and skip the greens of the intersection's plan. */
@@ -92,6 +92,7 @@ const demandOf = (
       !expected || group.recall === 'maximum' || hasActuation(expected, group),
     endsEarly: () => false,
     hasFixedForceOff: (phase) => phase.hasFixedForceOff,
+    maxGreenMs: () => Number.POSITIVE_INFINITY,
     defersLateWalks: false,
     isCutShort: (group) => transit !== undefined && !areCompatible(group, transit),
     deadlineMs: ({ timing: { id } }) =>

@@ -6,11 +6,15 @@
  * traffic networks", 1963). An end costs the drivers that its amber catches in the dilemma zone, the
  * stop and the wait of all that arrive in the following red, and the wait of the other streets until
  * then. The arrivals are those that neighbours announce, and otherwise the mean flow.
+ *
+ * Risk comes first, so no saving pays for an amber that catches more drivers than the planned one. That
+ * one is assumed to lie in a gap until its arrivals are announced, as it does under good coordination.
  */
 import { sumOf } from '../../../../protocol/arithmetic.ts';
 import { DILEMMA_ZONE_S } from '../../intersection-model/fast-movements.ts';
 import {
   EARLY_END,
+  LATER_AMBER_FACTOR,
   MAIN_STREET_STOP_COST_S,
   STOP_COST_S,
 } from '../../intersection-model/tuning.ts';
@@ -37,14 +41,20 @@ export const isEarlyEndCheapest = (expected: TrafficEstimate, greens: Greens): b
   const streams = listStreams(expected);
   const lit = streams.filter(({ group }) => isLit(group));
   const waitingCost = isShift ? 0 : computeWaitingCost(expected, streams, greens);
+  const caughtAt = (endS: number) =>
+    sumOf(
+      lit.map(({ perS, factors, isFast }) => {
+        const factor = factors ? (factors[endS] ?? LATER_AMBER_FACTOR) : 1;
+        return isFast ? perS * factor * DILEMMA_ZONE_S : 0;
+      }),
+    );
+  if (caughtAt(0) > caughtAt(leftS) + EPSILON) return false;
   const costAt = (endS: number) => {
     const returnS = (isShift ? endS : leftS) + redS;
-    let cost = waitingCost * endS;
-    for (const { perS, factors, amberCost, stopS } of lit) {
-      cost += perS * (factors[endS] ?? 1) * amberCost;
+    let cost = waitingCost * endS + EARLY_END.caughtS * caughtAt(endS);
+    for (const { perS, factors, stopS } of lit)
       for (let atS = endS; atS < returnS; atS += 1)
-        cost += perS * (factors[atS] ?? 1) * (returnS - atS + stopS);
-    }
+        cost += perS * (factors?.[atS] ?? 1) * (returnS - atS + stopS);
     return cost;
   };
   const cost = costAt(0);
@@ -53,18 +63,12 @@ export const isEarlyEndCheapest = (expected: TrafficEstimate, greens: Greens): b
   return true;
 };
 
-/** Lists the arrivals of each signal group, with the cost of an amber and of a stop for each. */
+/** Lists the arrivals of each signal group, with the cost of a stop. */
 const listStreams = ({ flows, dilemma }: TrafficEstimate) =>
   flows.map(({ group, perS }) => {
     const factors = dilemma && findFactors(dilemma, group);
     const isFast = dilemma?.groups.some((one) => one.group === group);
-    return {
-      group,
-      perS,
-      factors: factors ?? [],
-      amberCost: isFast ? EARLY_END.caughtS * DILEMMA_ZONE_S : 0,
-      stopS: factors ? MAIN_STREET_STOP_COST_S : STOP_COST_S,
-    };
+    return { group, perS, factors, isFast, stopS: factors ? MAIN_STREET_STOP_COST_S : STOP_COST_S };
   });
 
 /** Returns what each further second of the running greens costs the others. Any call counts as one. */

@@ -21,7 +21,7 @@
  * light traffic.
  */
 import type { Group } from '../../../../protocol/district/district.ts';
-import { statedMaxGreenS } from '../../../../protocol/district/signal-rules.ts';
+import { DEFAULT_MAX_WAIT_S, statedMaxGreenS } from '../../../../protocol/district/signal-rules.ts';
 import { type GreenTimes, openGreenOf } from '../../intersection-model/green-times.ts';
 import { HEADWAY_S } from '../../intersection-model/lane-groups.ts';
 import {
@@ -38,13 +38,12 @@ import type { Cycle, PlannedPhase } from './plan-windows.ts';
 import type { Demand } from './window-choice.ts';
 
 /**
- * True if adaptive control must keep the plan's cycle. Pedestrian priority needs shorter ones. So does
- * an approach that fills its maximum green, because each of its ambers would cut a moving queue.
+ * True if adaptive control must keep the plan's cycle. An approach that fills its maximum green needs a
+ * shorter one, because each of its ambers would cut a moving queue.
  */
 export const needsCycle = (state: ControllerState, { wasNeeded = false }): boolean => {
   const dilemma = state.expected?.dilemma;
-  if (!dilemma || !findPlan(state)?.coordinated || state.intersection.pedestrianPriority)
-    return false;
+  if (!dilemma || !allowsCycle(state)) return false;
   const edge = wasNeeded ? 'kept' : 'left';
   return dilemma.groups.some(
     ({ group, perS }) =>
@@ -53,12 +52,24 @@ export const needsCycle = (state: ControllerState, { wasNeeded = false }): boole
   );
 };
 
-/** Returns the number of vehicles that a signal group's stated maximum lets it serve in one cycle. */
-const countServable = (state: ControllerState, id: string): number => {
-  const group = state.intersection.groups.find((one) => one.id === id);
+/** True if the plan coordinates the intersection, and its description asks for no shorter cycle. */
+const allowsCycle = (state: ControllerState): boolean => {
+  const { groups, pedestrianPriority, maxWaitS = DEFAULT_MAX_WAIT_S } = state.intersection;
+  const coordinated = findPlan(state)?.coordinated;
+  if (!coordinated || pedestrianPriority) return false;
+  const limitsS = groups.flatMap((group) =>
+    group.kind === 'vehicle' && coordinated.includes(group.id)
+      ? (statedMaxGreenS(group) ?? [])
+      : [],
+  );
+  return cycleMsOf(state) <= 1000 * Math.min(maxWaitS, ...limitsS);
+};
+
+/** Returns the number of vehicles that a signal group's stated maximum lets it serve in one green. */
+const countServable = ({ intersection }: ControllerState, id: string): number => {
+  const group = intersection.groups.find((one) => one.id === id);
   const maxGreenS = group && statedMaxGreenS(group);
-  const { coordinated = [], fixedForceOffs = [] } = findPlan(state) ?? {};
-  if (!maxGreenS || [...coordinated, ...fixedForceOffs].includes(id)) return Infinity;
+  if (!maxGreenS) return Number.POSITIVE_INFINITY;
   return (new Set(group.movements?.map(({ from }) => from)).size * maxGreenS) / HEADWAY_S;
 };
 
@@ -107,15 +118,15 @@ export const adaptDemand = (
     },
     hasFixedForceOff: (phase) =>
       !hasFailedMain && (phase.hasFixedForceOff || failed.includes(phase)),
+    maxGreenMs: ({ timing }) => 1000 * (statedMaxGreenS(timing.group) ?? Number.POSITIVE_INFINITY),
     defersLateWalks: cycle.phases.some(
       (one) => !one.isCoordinated && !one.timing.isCrossing && demand.isCalled(one),
     ),
   };
 };
 
-/** A floating force-off is what enforces a stated maximum green. */
-const canUseMoreTime = ({ isCoordinated, hasFixedForceOff, timing }: PlannedPhase): boolean =>
-  isCoordinated || hasFixedForceOff || statedMaxGreenS(timing.group) === undefined;
+const canUseMoreTime = ({ isCoordinated, timing }: PlannedPhase): boolean =>
+  isCoordinated || statedMaxGreenS(timing.group) === undefined;
 
 const isRecalled = ({ recall }: Group): boolean => recall === 'maximum';
 

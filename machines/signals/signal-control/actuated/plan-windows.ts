@@ -221,6 +221,8 @@ const listPhases = (
 export interface Cycle extends PlanWindows {
   /** A time at which a cycle starts. */
   readonly originMs: number;
+  /** True if a coordinated green that ends early returns for its next window, however soon. */
+  readonly yieldsOnce?: boolean;
 }
 
 const shiftWindow = (window: Window, ms: number): Window => ({

@@ -14,7 +14,7 @@
  */
 
 import type { Stage } from '../../../../protocol/district/district.ts';
-import { forceOff, GAP_OUT } from '../../intersection-model/green-reasons.ts';
+import { forceOff, GAP_OUT, MAX_OUT } from '../../intersection-model/green-reasons.ts';
 import {
   type GreenEnd,
   type GreenTime,
@@ -61,6 +61,8 @@ export interface Demand extends RingDemand {
   readonly defersLateWalks: boolean;
   /** True if a phase may use the time that earlier ones have left. */
   readonly hasFixedForceOff: (phase: PlannedPhase) => boolean;
+  /** Returns the limit of a green that is not coordinated, besides its force-off. */
+  readonly maxGreenMs: (phase: PlannedPhase) => number;
   /** True if a transit vehicle is waiting for the group's green to end. */
   readonly isCutShort: (group: PlannedGroup) => boolean;
   /** Returns the latest start of the group that keeps the waiting limit. */
@@ -163,17 +165,17 @@ export const findServedWindow = (
   return isOutOfTurn || opened.untilMs > window.untilMs ? opened : window;
 };
 
-/** Returns the window that a coordinated group has left early. It returns for the next, however soon. */
+/** Returns the window that a coordinated group has left early, for a gap or for a transit vehicle. */
 const findYieldedWindow = (
   { cycle, times }: Pick<Situation, 'cycle' | 'times'>,
   group: PlannedGroup,
 ): Window | undefined => {
-  const [earlier, last] = times[group.timing.id]?.slice(-2) ?? [];
-  if (!group.isCoordinated || !last || earlier?.end?.reason !== GAP_OUT.reason) return undefined;
-  const endMs = earlier.untilMs ?? last.fromMs;
-  const window = nextWindow(cycle, group, 'untilMs', endMs);
-  const isYield = endMs < last.fromMs && window.forceOffMs - endMs < EARLY_YIELD_MS_MAX;
-  return isYield ? window : undefined;
+  if (!cycle.yieldsOnce || !group.isCoordinated) return undefined;
+  const [{ end, untilMs } = {}, last] = times[group.timing.id]?.slice(-2) ?? [];
+  if (!last || !untilMs || untilMs === last.fromMs) return undefined;
+  const window = nextWindow(cycle, group, 'untilMs', untilMs);
+  const isGap = end?.reason === GAP_OUT.reason && window.forceOffMs - untilMs < EARLY_YIELD_MS_MAX;
+  return isGap || end?.rule === 'earlyGreen' ? window : undefined;
 };
 
 /**
@@ -228,6 +230,9 @@ const timeLitTurn = (
     const rule = 'earlyGreen';
     return { ...unplanned, holdsUntilMs: halfwayMs, rule, end: forceOff(rule) };
   }
+  const maximumMs = green.fromMs + situation.demand.maxGreenMs(group);
+  if (!isCoordinated && maximumMs < window.greenUntilMs - shiftMs - TOLERANCE_MS)
+    return { ...unplanned, holdsUntilMs: maximumMs, rule: 'extension', end: MAX_OUT };
   const isRecalled = [group, ...group.overlaps].some(
     ({ timing }) => timing.group.recall === 'maximum',
   );

@@ -11,6 +11,7 @@ import type { Group, Intersection, Stage } from '../../../../protocol/district/d
 import type { IntersectionPlan } from '../../../../protocol/district/plan.ts';
 import { TestBench } from '../../../../simulation/timing-check/test-bench.ts';
 import { MachineRunner, only } from '../../machine-runner.ts';
+import { committed } from './preemption-events.ts';
 import { expecting, traffic } from './traffic-estimates.ts';
 import { adopt, time, timing } from './two-stage-intersection.ts';
 
@@ -98,6 +99,8 @@ export interface Run {
   readonly estimate?: (second: number) => Partial<TrafficEstimate>;
   /** Cabinet inputs that become active, by second. */
   readonly inputs?: Record<number, readonly ['call' | 'preempt', string]>;
+  /** The signal groups that get a transit priority call of 20 s, by second. */
+  readonly buses?: Record<number, string>;
   readonly seconds: number;
 }
 
@@ -131,6 +134,11 @@ export const runSignals = (intersection: Intersection, run: Run) => {
     }
     const [input, group] = run.inputs?.[atS] ?? [];
     if (input && group) deliver(runner.send({ type: 'lamps.input', input, group, active: true }));
+    const bus = run.buses?.[atS];
+    if (bus) {
+      const call = { id: 'bus', intersection: 'x', group: bus, forS: 20 };
+      deliver(runner.send(committed({ kind: 'priority.call', ...call })));
+    }
     if (!run.traffic || tenth % 10 !== 0) continue;
     const lanes = run.traffic(atS).map((lane) => ({
       lane,

@@ -18,8 +18,10 @@ const plan = {
   splits: splits({ '1+5': 15, '2+6': 45, '3+7': 14, '4+8': 26 }),
   coordinated: ['2', '6'],
 };
+/** As in an import, the main street has no stated maximum green. */
+const UNLIMITED = { assumedMaxGreenS: 40 };
 const adaptive = (changes?: Record<string, Partial<Group>>): Intersection => ({
-  ...dualRing(changes),
+  ...dualRing({ 2: UNLIMITED, 6: UNLIMITED, ...changes }),
   control: 'adaptive',
 });
 /** A neighbour announces a gap in these seconds of each cycle, and else a platoon. */
@@ -78,8 +80,18 @@ const { coordinated: _, ...pretimed } = plan;
 
 test.each<[string, Parameters<typeof run>[0], Parameters<typeof run>[1]]>([
   ['every fast approach is announced', (atS) => fast('2', 1080, announce('2', atS)), {}],
-  ['the fast approach has no traffic', () => fast('2', 0), {}],
+  [
+    'the fast approach has no traffic',
+    () => fast('2', 0),
+    { traffic: (atS) => [atS % 40 < 20 ? '2' : '4'] },
+  ],
   ['the fast approach fills its maximum green', () => fast('4', 340), { intersection: withLane }],
+  ['the main street has a stated maximum', () => ({}), { intersection: adaptive({ 2: {} }) }],
+  [
+    'the waiting limit is shorter than the cycle',
+    () => ({}),
+    { intersection: { ...adaptive(), maxWaitS: 99 } },
+  ],
   ['the plan coordinates no signal group', () => ({}), { plan: pretimed }],
   [
     'pedestrians have priority',
@@ -111,7 +123,12 @@ test.each([
   ['interrupts a green that would otherwise rest', [], 300],
 ])('a walk that is called after an early return %s', (_, laterCalls, startS) => {
   const intersection = fromStages(
-    [vehicles('2'), vehicles('left'), vehicles('side'), crossing('walk', { onCall: true })],
+    [
+      vehicles('2', UNLIMITED),
+      vehicles('left'),
+      vehicles('side'),
+      crossing('walk', { onCall: true }),
+    ],
     { stages: ['2+walk+(left)', 'side'] },
     {
       control: 'adaptive',
@@ -157,6 +174,17 @@ test.each<[string, [number, number], number]>([
   expect(endsS.filter((atS) => atS > 200)).toEqual([200 + endS, 300 + endS]);
 });
 
+test('no gain for a failing side street ends the main green in a platoon before a planned gap', () => {
+  const estimate = (atS: number) => ({
+    ...withGap([54, 70])(atS),
+    splitFailures: ['4'],
+    lanes: [queue('4', 900, 30)],
+  });
+  expect(listMainEndsS(run(estimate, { intersection: adaptive({ 4: UNLIMITED }) }))).toEqual(
+    YIELD_POINTS_S,
+  );
+});
+
 test.each<[string, Partial<TrafficEstimate>]>([
   ['a moving queue', { queued: ['2'] }],
   ['a vehicle that still waits', { lanes: [queue('4'), queue('2', 1, 30)] }],
@@ -172,6 +200,17 @@ test('a gap that is not announced again lets no wait exceed the limit', () => {
   expect(listMainEndsS(run(estimate, { ...briefCalls, intersection }))).toContain(226);
   const waitsS = greens.slice(1).map(([fromS], k) => fromS - (greens[k]?.[1] ?? 0));
   expect(Math.max(...waitsS)).toBeLessThanOrEqual(100);
+});
+
+test('a stated maximum ends a green before its fixed force-off', () => {
+  const intersection = adaptive({ 4: { maxGreenS: 25 } });
+  const options = { intersection, plan: { ...plan, fixedForceOffs: ['4'] } };
+  expect(run(() => ({}), options).cycleAt(200)['4']).toBe('60-85');
+});
+
+test('an early green for a bus adds no amber on the main street', () => {
+  const endsS = listMainEndsS(run(() => ({}), { ...briefCalls, buses: { 205: '4' } }));
+  expect(endsS).toEqual([154, expect.toSatisfy((atS) => atS < 240), 354]);
 });
 
 const assumedMaximum = adaptive({ 4: { maxGreenS: 22, assumedMaxGreenS: 22 } });
