@@ -2,12 +2,13 @@
  * Adaptive control within the plan's cycle. Pure helper functions for `mode-conditions.ts` and
  * `actuated-coordination.ts`.
  *
- * If neither a sensor nor a neighbour reports the arrivals of a fast approach, each amber catches as
- * many drivers in the dilemma zone as any other. Only the number of ambers then decides their share,
- * so the intersection must not cycle faster than its plan. The same holds for a busy approach, whose
- * platoons leave too few gaps. Such an intersection runs actuated coordination without yellow traps and
- * with the clearance hold, and adapts its splits and its offset. Greens only ever end earlier than
- * planned, and the time that they leave passes along the rings to whichever phase needs it:
+ * If neither a sensor nor a neighbour reports the arrivals of a fast approach, each amber catches
+ * as many drivers in the dilemma zone as any other. Only the number of ambers then decides their
+ * share, so the intersection must not cycle faster than its plan. The same holds for a busy
+ * approach, whose platoons leave too few gaps. Such an intersection runs actuated coordination
+ * without yellow traps and with the clearance hold, and adapts its splits and its offset. Greens
+ * only ever end earlier than planned, and the time that they leave passes along the rings to
+ * whichever phase needs it:
  *
  * - A green that the plan would hold, by coordination or a maximum recall, ends once its queue has left
  *   and that costs less than holding it (`early-end.ts`).
@@ -38,8 +39,8 @@ import type { Cycle, PlannedPhase } from './plan-windows.ts';
 import type { Demand } from './window-choice.ts';
 
 /**
- * True if adaptive control must keep the plan's cycle. An approach that fills its maximum green needs a
- * shorter one, because each of its ambers would cut a moving queue.
+ * True if adaptive control must keep the plan's cycle. An approach that fills its maximum green
+ * needs a shorter one, because each of its ambers would cut a moving queue.
  */
 export const needsCycle = (state: ControllerState, { wasNeeded = false }): boolean => {
   const dilemma = state.expected?.dilemma;

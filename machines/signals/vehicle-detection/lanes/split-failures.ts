@@ -2,9 +2,9 @@
  * Finds the signal groups that still discharge a queue, and those whose greens are too short for it.
  * Pure helper functions for `estimate-completion.ts`.
  *
- * A *split failure* is a green in which a stop-line loop had no gap from its start to the end of its
- * amber. Only measured gaps count: the estimated queues include presumed vehicles, and lack those of a
- * zone that seems stuck on, as a saturated one does.
+ * A *split failure* is a green in which a stop-line loop had no gap from its start to the end of
+ * its amber. Only measured gaps count: the estimated queues include presumed vehicles, and lack
+ * those of a zone that seems stuck on, as a saturated one does.
  */
 import { isGreen, isLit, type Lamps } from '../../../../protocol/cabinet/lamp.ts';
 import type { LoopReading, SensorFrame } from '../../../../protocol/cabinet/sensor-readings.ts';

@@ -81,9 +81,12 @@ const { coordinated: _, ...pretimed } = plan;
 test.each<[string, Parameters<typeof run>[0], Parameters<typeof run>[1]]>([
   ['every fast approach is announced', (atS) => fast('2', 1080, announce('2', atS)), {}],
   [
-    'the fast approach has no traffic',
-    () => fast('2', 0),
-    { traffic: (atS) => [atS % 40 < 20 ? '2' : '4'] },
+    'the approach that nobody announces has no traffic',
+    (atS) => {
+      const { dilemma } = fast('2', 1080, announce('2', atS));
+      return { dilemma: { ...dilemma, groups: [...dilemma.groups, { group: '6', perS: 0 }] } };
+    },
+    {},
   ],
   ['the fast approach fills its maximum green', () => fast('4', 340), { intersection: withLane }],
   ['the main street has a stated maximum', () => ({}), { intersection: adaptive({ 2: {} }) }],
