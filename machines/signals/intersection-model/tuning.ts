@@ -90,10 +90,7 @@ export const ANNOUNCED_S_MAX = 45;
 
 /** A coordinated green may yield this early if its whole red moves, and if its red grows. */
 export const EARLY_YIELD_S_MAX = { shift: 30, transfer: 20 };
-/**
- * The costs of ending a green early, in vehicle-seconds or in vehicles. On five streets of Tempe, the
- * mean delay moved by less than 3 % between `waitingShare` 0 and 1.
- */
+/** The costs of ending a green early, in vehicle-seconds or in vehicles. */
 export const EARLY_END = {
   /** A driver in the dilemma zone. */
   caughtS: 1000,
