@@ -35,12 +35,15 @@ const COLOUR_NAMES: readonly (keyof Paint)[] = [
   ...(['asphalt', 'marking', 'vehicle', 'queued', 'smallSymbol', 'preemption'] as const),
 ];
 
-/** Reads the colours from CSS custom properties: `--accent-text` becomes `accentText`. */
-export const readPaint = (element: Element): Paint => {
-  const style = getComputedStyle(element);
+/**
+ * Reads the colours from CSS custom properties: `--accent-text` becomes `accentText`. Each passes
+ * through the canvas's `color`, because a custom property keeps `light-dark()` unresolved.
+ */
+export const readPaint = (canvas: HTMLCanvasElement): Paint => {
   const entries = COLOUR_NAMES.map((name) => {
     const property = `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
-    return [name, style.getPropertyValue(property).trim()];
+    canvas.style.color = `var(${property})`;
+    return [name, getComputedStyle(canvas).color];
   });
   return Object.fromEntries(entries) as Record<keyof Paint, string>;
 };

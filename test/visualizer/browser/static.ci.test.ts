@@ -15,6 +15,7 @@ import {
   openPaused,
   readIntersections,
   rewindTo,
+  WAIT_MS,
   waitForLeader,
 } from './chromium.ts';
 
@@ -108,6 +109,19 @@ test('the map draws green signals as the simulation runs', async () => {
   await page.waitForFunction(greenPixels, undefined, { polling: 250 });
   expect(await page.evaluate(greenPixels)).toBeGreaterThan(50);
   expect(errors).toEqual([]);
+});
+
+test('the map has the ground colour of the light theme, and then that of the dark one', async () => {
+  const { page } = await openPaused(fixture.browser, `${fixture.url}?district=arterial&t=2500`);
+  const readCorner = () =>
+    page
+      .locator('.map canvas')
+      .evaluate((canvas: HTMLCanvasElement) =>
+        canvas.getContext('2d')?.getImageData(0, 0, 1, 1).data.join(),
+      );
+  await expect.poll(readCorner, { timeout: WAIT_MS }).toBe('238,241,240,255');
+  await page.emulateMedia({ colorScheme: 'dark' });
+  await expect.poll(readCorner, { timeout: WAIT_MS }).toBe('15,20,19,255');
 });
 
 test('the web UI shows an error if the simulation worker cannot be loaded', async () => {
