@@ -38,6 +38,8 @@ const vitest = await startVitest(
     testTimeout: 60_000,
     isolate: false,
     pool: 'forks',
+    // The cache knows a module by its id and its file, and would return another batch's mutants.
+    fsModuleCache: false,
     provide: { job },
   },
   {
