@@ -120,6 +120,9 @@ export const changeIntersection = async (
       // A changeover includes a start-up, and does not need greens.
       const ignores = ['order', 'preemption', 'startUp'] as const;
       const obstacle = session.findObstacle(id, { ignores, nodes: nodesOf(next) });
+      // It also restarts the nodes, which their peers report as lost for a moment.
+      if (!isOver && obstacle?.kind === 'nodeLost' && !obstacle.needsPerson)
+        return { status: 'waiting' };
       return {
         status: isOver ? 'failed' : 'waiting',
         obstacle: obstacle?.kind === 'latched' ? tolerate(obstacle) : obstacle,

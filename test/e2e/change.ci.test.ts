@@ -92,3 +92,22 @@ test('an amber and then a signal group change in a running district', async () =
   expect(await run('history', 'town.key')).toContain('changes the description of x1');
   expect(node.code).toBeUndefined();
 });
+
+test('the restart of a changeover is not reported as an outage', async () => {
+  const sandbox = new Sandbox();
+  onTestFinished(() => sandbox.clear());
+  const district = crossroads(3, discoveryPort(1), 'restarting');
+  const write = (first: Intersection) => {
+    const intersections = [acceptTimes(first), ...district.intersections.slice(1)];
+    const file = sandbox.file('town.json.new', { ...district, intersections });
+    renameSync(file, sandbox.path('town.json'));
+  };
+  write(crossroad(1));
+  const nodes = ['n1', 'n2', 'n3'].map((id) => sandbox.start('node', 'town.json', id, '--json'));
+  await Promise.all(nodes.map((node) => untilShown(node, 'NS', 'green')));
+
+  write(withTimes(crossroad(1), { NS: { redClearanceS: 2 } }));
+  const change = sandbox.start('change', 'x1', 'town.json');
+  expect(await change.ended(90_000), change.stderr).toBe(0);
+  expect(change.stdout + change.stderr).not.toMatch(/cannot reach|does not respond|stopped/);
+});
