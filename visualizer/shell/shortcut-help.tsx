@@ -1,4 +1,4 @@
-/** The list of the keyboard shortcuts that the page has. Escape closes it. */
+/** The list of the keyboard shortcuts that the page has. `?` opens it, and Escape closes it. */
 import { useEffect, useRef } from 'preact/hooks';
 import type { Shortcut } from './keyboard-shortcuts.ts';
 
@@ -7,9 +7,10 @@ export const ShortcutHelp = ({ shortcuts }: { shortcuts: readonly Shortcut[] }) 
   // The document gets a key before the window, whose shortcuts skip an event that was handled.
   useEffect(() => {
     const onKeyDown = (event: KeyboardEvent) => {
-      if (event.key !== 'Escape' || !details.current?.open) return;
+      const help = details.current;
+      if (!help || event.key !== (help.open ? 'Escape' : '?')) return;
       event.preventDefault();
-      details.current.open = false;
+      help.open = !help.open;
     };
     document.addEventListener('keydown', onKeyDown);
     return () => document.removeEventListener('keydown', onKeyDown);

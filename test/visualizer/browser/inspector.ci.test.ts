@@ -95,7 +95,8 @@ test('with --accept-actors, the page and the terminal say how to connect a progr
   const host = await inspect.until('the URL', () => /ws:\/\/(\S+)/.exec(inspect.stdout)?.[1]);
   const { page } = await open(fixture.browser, `http://${host}`);
   await page.getByText(`createInspector({ url: 'ws://${host}' })`).waitFor();
-  await page.getByTitle('Keyboard shortcuts').click();
+  await page.keyboard.press('?');
+  await page.locator('.help dl').waitFor();
   expect(await page.locator('.help dl').innerText()).not.toMatch(/map|intersection/);
   await page.keyboard.press('Escape');
   await page.locator('.help dl').waitFor({ state: 'hidden' });
