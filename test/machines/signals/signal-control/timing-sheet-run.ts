@@ -231,6 +231,18 @@ export const expectActuation = (seeds: readonly number[], timesMin: number): voi
   }
 };
 
+/** To avoid a yellow trap, such a through phase ends with the oncoming one, and starts again. */
+const restartsWithLaggingArrow = ({ phases }: DrawnSheet, through: DrawnPhase): boolean =>
+  phases.some(
+    (one) => one.isTurn && one.heading === through.heading && one.startS > through.startS,
+  ) &&
+  phases.some(
+    (one) =>
+      one.side === through.side &&
+      one.heading !== through.heading &&
+      (one.hasPermittedTurn || one.permittedBy !== undefined),
+  );
+
 /** Runs coordinated sheets under adaptive control, and expects safe lamps within the plan's cycle. */
 export const expectKeptCycle = (seeds: readonly number[]): void => {
   for (const seed of seeds) {
@@ -238,11 +250,14 @@ export const expectKeptCycle = (seeds: readonly number[]): void => {
     expect(unsafe, `seed ${seed}`).toEqual([]);
     const judged = bench.changes.filter(({ atMs }) => atMs > START_UP_MS);
     const cycles = Math.ceil((RUN_MS - START_UP_MS) / 1000 / drawn.cycleS);
-    for (const { id } of sheet.phases.filter(({ recall }) => recall === 'coordinated')) {
+    for (const [index, phase] of drawn.phases.entries()) {
+      if (!isCoordinatedPhase(drawn, phase)) continue;
+      const id = sheet.phases[index]?.id ?? '';
+      const endsMax = (cycles + 1) * (restartsWithLaggingArrow(drawn, phase) ? 2 : 1);
       const ends = judged.filter(
         ({ lamps }, k) => isGreen(judged[k - 1]?.lamps[id]) && !isGreen(lamps[id]),
       );
-      expect(ends.length, `the ambers of ${id} with seed ${seed}`).toBeLessThanOrEqual(cycles + 1);
+      expect(ends.length, `the ambers of ${id} with seed ${seed}`).toBeLessThanOrEqual(endsMax);
     }
   }
 };
