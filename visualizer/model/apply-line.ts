@@ -14,7 +14,7 @@ import type { Order } from '../../protocol/cluster/operator-orders.ts';
 import { isVacant } from '../../protocol/cluster/roster.ts';
 import { markFreeIntersections } from '../../protocol/district/plan.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { findElectedTerm, isNewEntry, isSameCluster, logOf } from './clusters.ts';
+import { clusterOf, findElectedTerm, isNewEntry, isSameCluster, logOf } from './clusters.ts';
 import {
   addStreets,
   createNodeView,
@@ -260,6 +260,7 @@ const applyLocalEvent = (district: DistrictView, line: LineOf<'fact'>, event: Fa
       updateNode(district, line, () => ({ topology: event.topology }));
       return;
     case 'genesis.formed':
+      if (!district.nodes.has(line.node)) district.observedCluster = event.group;
       updateNode(district, line, () => ({ group: event.group }));
       return;
     case 'merge.yielded':
@@ -324,7 +325,7 @@ const applyLocalEvent = (district: DistrictView, line: LineOf<'fact'>, event: Fa
       updateNode(district, line, () => ({ commit: index, plan: state.plan?.id }));
       // Ignore a signal plan that a node restored from a snapshot if other nodes have already
       // reported newer log entries.
-      const lastIndex = logOf(district).at(-1)?.index ?? 0;
+      const lastIndex = logOf(district, clusterOf(district, line.node)).at(-1)?.index ?? 0;
       const isNew = index >= lastIndex;
       const isAhead = index > lastIndex;
       const plan = planOf(state);
@@ -376,7 +377,7 @@ const applyCommitted = (
   if (command.kind === 'district.admit' && command.intersection) {
     addStreets(district, { intersections: [command.intersection], links: command.links });
   }
-  const cluster = district.nodes.get(line.node)?.group;
+  const cluster = clusterOf(district, line.node);
   // The time of the first report is used as the commit time.
   if (!isNewEntry(district, line.node, { index, term })) return;
   if (command.kind === 'plan.adopt') {
@@ -407,10 +408,9 @@ const applyRetirement = (district: DistrictView, command: Command): void => {
 };
 
 const restoreRetirements = (district: DistrictView, { retired = [], members }: State): void => {
-  for (const { node } of retired) {
-    const isReplaced = members.some((member) => member.node === node && !isVacant(member));
-    updateNode(district, { node }, () => ({ isRetired: !isReplaced }));
-  }
+  for (const one of retired) updateNode(district, one, () => ({ isRetired: true }));
+  for (const one of members)
+    if (!isVacant(one)) updateNode(district, one, () => ({ isRetired: false }));
 };
 
 const applyOrderCommand = (orders: readonly Order[], written: Command): readonly Order[] => {

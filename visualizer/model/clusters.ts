@@ -15,6 +15,12 @@ interface Cluster {
 export const isSameCluster = (a: string | undefined, b: string | undefined): boolean =>
   !a || !b || a === b;
 
+/** Returns the cluster of the node or observer that has written a journal line. */
+export const clusterOf = (
+  { nodes, observedCluster }: DistrictView,
+  reporter: string,
+): string | undefined => (nodes.has(reporter) ? nodes.get(reporter)?.group : observedCluster);
+
 /** Lists the clusters that are known to have nodes, the largest first. */
 export const listClusters = ({ nodes }: DistrictView): Cluster[] => {
   const members = new Map<string, string[]>();
@@ -44,12 +50,12 @@ export const logOf = (
  * it again when it replays its log after a restart.
  */
 export const isNewEntry = (
-  { nodes, log }: DistrictView,
+  district: DistrictView,
   reporter: string,
   { index, term }: { readonly index: number; readonly term: number },
 ): boolean => {
-  const cluster = nodes.get(reporter)?.group;
-  const last = log.findLast((entry) => isSameCluster(entry.cluster, cluster));
+  const cluster = clusterOf(district, reporter);
+  const last = district.log.findLast((entry) => isSameCluster(entry.cluster, cluster));
   return last === undefined || index > last.index || term > last.term;
 };
 

@@ -243,6 +243,8 @@ export interface DistrictView {
   notes: readonly Note[];
   /** For each cluster, the highest term whose leader a node or an observer has reported. */
   electedTerms?: Readonly<Record<string, number>>;
+  /** The cluster that an observer, such as `greenwave watch`, follows. */
+  observedCluster?: string;
   /** The latest episodes that can be replayed, oldest first. */
   episodes: readonly Episode[];
   /** The first violated invariant. */

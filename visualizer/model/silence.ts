@@ -24,7 +24,9 @@ export const stampLine = (
 export const markSilent = ({ nodes }: DistrictView, id: string): void => {
   const node = nodes.get(id);
   const { standing, sent, received, phi } = createNodeView(id, node?.intersection);
-  if (node) nodes.set(id, { ...node, standing, sent, received, phi });
+  if (!node) return;
+  const { forecast: _, ...activity } = node.activity ?? {};
+  nodes.set(id, { ...node, standing, sent, received, phi, activity: node.activity && activity });
 };
 
 /** Marks and returns the nodes that have just fallen silent. `previousMs` precedes the last line. */

@@ -4,10 +4,46 @@
  * Once the feed has closed, the node counts as gone until the observer receives a message from it.
  */
 import type { District } from '../../protocol/district/resolved-district.ts';
+import type { Timing } from '../../protocol/district/timing.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { feedSocket } from '../../runtime/live-feed/feed-address.ts';
 import { followFeeds } from '../../runtime/live-feed/feed-client.ts';
 import type { PageStream } from './page-stream.ts';
+
+/**
+ * Passes on the lines of one feed. The lamp driver may run on while the feed is silent or closed, so
+ * the lamps are then reported as unknown.
+ */
+export const followLocalFeed = (
+  node: string,
+  { heartbeatTimeoutMs }: Timing,
+  write: (line: JournalLine) => void,
+): { append(line: JournalLine): void; close(): void } => {
+  let shown: Extract<JournalLine, { kind: 'lamps' }> | undefined;
+  let isKnown = true;
+  const forgetLamps = () => {
+    isKnown = false;
+    if (shown)
+      write({ t: Date.now(), node, kind: 'lamps', intersection: shown.intersection, lamps: {} });
+  };
+  const silence = setTimeout(forgetLamps, heartbeatTimeoutMs).unref();
+  return {
+    append: (line) => {
+      silence.refresh();
+      // The node reports only changes, so the last lamps hold until it reports others.
+      if (!isKnown && shown) write({ ...shown, t: line.t });
+      isKnown = true;
+      if (line.kind === 'lamps') shown = line;
+      // The observer reports the alarms, including those raised before the feed was opened.
+      if (line.kind !== 'alarm') write(line);
+    },
+    close: () => {
+      clearTimeout(silence);
+      write({ t: Date.now(), node, kind: 'seen', by: 'watch', standing: 'gone' });
+      forgetLamps();
+    },
+  };
+};
 
 export const followLocalJournals = (
   district: District,
@@ -20,22 +56,15 @@ export const followLocalJournals = (
     listPaths: () => stream.listNodes().map((node) => feedSocket(district, node)),
     onOpen: ({ node }) => {
       local.add(node);
-      let intersection: string | undefined;
+      const feed = followLocalFeed(node, district.timing, (line) => stream.append(line));
       return {
         onRecord: (record) => {
-          if (record.kind !== 'journal') return;
-          if (record.line.kind === 'lamps') intersection = record.line.intersection;
-          // The observer reports the alarms, including those raised before the feed was opened.
-          if (record.line.kind !== 'alarm') stream.append(record.line);
+          if (record.kind === 'journal') feed.append(record.line);
         },
         onClose: () => {
           local.delete(node);
           closed.add(node);
-          const t = Date.now();
-          stream.append({ t, node, kind: 'seen', by: 'watch', standing: 'gone' });
-          // The lamp driver may still run, but its lamps are no longer known.
-          if (intersection !== undefined)
-            stream.append({ t, node, kind: 'lamps', intersection, lamps: {} });
+          feed.close();
         },
       };
     },

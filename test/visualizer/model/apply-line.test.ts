@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { mergeAlarms } from '../../../protocol/alarm-rows.ts';
 import type { Fact } from '../../../protocol/cluster/event.ts';
+import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import type { Order } from '../../../protocol/cluster/operator-orders.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
@@ -356,4 +357,25 @@ test('an override stays active until it expires or is ended, and older entries a
   applyLine(district, fact('n1', { type: 'replica.committed', index: 3, term: 1, command }));
   expect(activeOrders()).toEqual([]);
   expect(district.notes.map(({ text }) => text)).toContain('x1: override set: sensor e1 occupied');
+});
+
+test('an observer that follows a new cluster shows its orders and members, not those of the old one', () => {
+  const formed = (group: string) => fact('watch', { type: 'genesis.formed', group });
+  const commit = (index: number, command: Command) =>
+    fact('watch', { type: 'replica.committed', index, term: 1, command });
+  const state = { voters: [], members: [{ node: 'n1', store: 's1', links: [] }] };
+  const district = after(
+    formed('old'),
+    commit(30, { kind: 'order.give', intersection: 'a1', order: 'dark' }),
+    commit(31, {
+      kind: 'district.dismiss',
+      node: 'n1',
+      retire: { nodes: ['n1'], intersections: [] },
+    }),
+    formed('new'),
+    fact('watch', { type: 'replica.restored', index: 3, term: 1, state }),
+    commit(4, { kind: 'order.give', intersection: 'a2', order: 'flash' }),
+  );
+  expect(district.orders).toMatchObject([{ intersection: 'a2', order: 'flash' }]);
+  expect(district.nodes.get('n1')?.isRetired).toBe(false);
 });

@@ -3,6 +3,7 @@
 import { formatLogCommand } from '../../../protocol/cluster/command-traits.ts';
 import { decodeCommand } from '../../../protocol/cluster/decoded-command.ts';
 import { planOf } from '../../../protocol/cluster/free-plans.ts';
+import { formatTargets } from '../../../protocol/cluster/order-text.ts';
 import { describeCycle } from '../../../protocol/district/plan.ts';
 import { ScrollArea } from '../../elements/scroll-area.tsx';
 import { listClusters, logOf } from '../../model/clusters.ts';
@@ -71,6 +72,7 @@ const describeSubject = (entry: LogEntry, log: readonly LogEntry[]): string => {
   if ('voters' in command) return command.voters.map(({ node }) => node).join(' ');
   if (decodeCommand(command).kind === 'roster.retire') return formatLogCommand(command);
   if (command.kind === 'term.open') return command.leader;
+  if (command.kind === 'order.give' || command.kind === 'order.end') return formatTargets(command);
   if ('intersection' in command && typeof command.intersection === 'string') {
     return `${command.intersection}${'group' in command ? ` ${command.group}` : ''}`;
   }

@@ -8,7 +8,7 @@ import { nodesOf } from '../../../protocol/district/queries.ts';
 import { type Corridor, layOutCorridors } from '../../../simulation/time-space/corridor.ts';
 import { CountSelector } from '../../elements/count-selector.tsx';
 import { useSize } from '../../elements/use-size.ts';
-import type { Streets } from '../../model/district-view.ts';
+import type { DistrictView, Streets } from '../../model/district-view.ts';
 import { findMainStreet } from '../../model/time-space/street-names.ts';
 import type { PaneProps, PlaybackFrame } from '../../view-model/view-model.ts';
 import { Diagram } from './diagram.tsx';
@@ -29,10 +29,28 @@ import { BandSummary, StopText, StripLegend } from './text-summary.tsx';
 const ID_LENGTH_MAX = 10;
 const CYCLES = [2, 3] as const;
 
+/** An intersection that only waits for a replacement node stays in the plan. */
+const listRetiredIntersections = ({ nodes, plan }: DistrictView): string[] =>
+  [...nodes.values()].flatMap(({ isRetired, intersection }) =>
+    isRetired && intersection && !plan?.plan.intersections.some(({ id }) => id === intersection)
+      ? intersection
+      : [],
+  );
+
+const omitIntersections = (streets: Streets, ids: readonly string[]): Streets => ({
+  ...streets,
+  intersections: streets.intersections.filter(({ id }) => !ids.includes(id)),
+  links: streets.links.filter(({ from, to }) => !ids.includes(from) && !ids.includes(to)),
+});
+
 export const TimeSpacePane = ({ model }: PaneProps) => {
   const playback = model.throttledFrame.value;
   const streets = playback?.district.streets;
-  const corridors = useMemo(() => (streets ? layOutCorridors(streets) : []), [streets]);
+  const retired = playback ? listRetiredIntersections(playback.district) : [];
+  const corridors = useMemo(
+    () => (streets ? layOutCorridors(omitIntersections(streets, retired)) : []),
+    [streets, retired.join()],
+  );
   const [corridorId, setCorridorId] = useState('');
   const [cycles, setCycles] = useState<number>(CYCLES[0]);
   if (!playback)
