@@ -221,8 +221,10 @@ const toOutageRow = (outage: Outage, reader: Reader): AlarmRow => {
     ? { brief: running, reasons: running }
     : explainLosses(outage, reader);
   const electionFaults = listElectionFaults(outage);
+  // The text has been true only since the last of its nodes was lost.
+  const sinceMs = Math.max(...lost.map((alarm) => alarm.sinceMs));
   return {
-    first,
+    first: { ...first, sinceMs },
     alarms: [...lost, ...fallbacks, ...minorityAlarms],
     text: `${formatAlarm({ ...first, about: formatNames(subjectsOf(lost)) })}${suffix}`,
     brief: [...brief, ...electionFaults.slice(0, 1)],

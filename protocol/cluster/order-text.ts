@@ -51,9 +51,14 @@ const STORED_FLASH = 'yellow flash';
 export const formatStoredOverride: typeof formatOverride = (override) =>
   override.order === 'flash' ? STORED_FLASH : formatOverride(override);
 
+/** The stored text lists every kind that a command would end, whether or not it was in force. */
+const STORED_KINDS = /override ended: (\w+(?:, \w+)*), (\w+)/g;
+
 /** Converts a text of the replicated state for a message. */
 export const formatStoredText = (text: string): string =>
-  text.replaceAll(STORED_FLASH, formatOverride({ order: 'flash' }));
+  text
+    .replaceAll(STORED_FLASH, formatOverride({ order: 'flash' }))
+    .replace(STORED_KINDS, 'override ended: any $1 or $2 order');
 
 /** Returns a description of the operator overrides that are cancelled by an `order.end` command. */
 export const formatEndedOverride = ({

@@ -77,7 +77,7 @@ test.skipIf(!isAvailable)(
     });
     expect(overrideEvents.map(({ text }) => text)).toEqual([
       'x1: override set: flash',
-      'x1: override ended: flash, dark, stage, fixed',
+      'x1: override ended: any flash, dark, stage or fixed order',
     ]);
     const all = await events();
     expect(new Set(all.map(({ id }) => id)).size).toBe(all.length);

@@ -193,3 +193,8 @@ test('in a large cluster, a cut has one row for each side, although the reports 
   expect(rows[0]?.reasons).toContain('not every node has reported each of these');
   expect(rows.flatMap((row) => row.alarms)).toHaveLength(mergeAlarms(alarms).length);
 });
+
+test('a row about several lost nodes dates from the last loss', () => {
+  const [row] = summarise([...lose('2', '1'), ...raise('nodeLost', '2', '3', { sinceMs: 17_000 })]);
+  expect(row).toMatchObject({ text: 'n2 cannot reach n1 and n3', first: { sinceMs: 17_000 } });
+});
