@@ -3,6 +3,7 @@
 import { Option } from 'commander';
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import type { Invocation } from '../../protocol/suggested-command.ts';
+import { isAdHoc } from '../../runtime/ad-hoc/district.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import { formatLocalCommand } from '../../runtime/io/local-command.ts';
 import {
@@ -155,6 +156,6 @@ export const retireCommand: ClusterCommand = new ClusterCommand('retire')
     finish(
       result.outcome === 'pending' ? 1 : 0,
       result,
-      formatRetirementOutcome(result, invocation),
+      formatRetirementOutcome(result, invocation, { isAdHoc: isAdHoc(district) }),
     );
   });

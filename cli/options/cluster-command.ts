@@ -73,4 +73,4 @@ export class ClusterCommand extends DocumentedCommand {
 
 /** Names the source of a selected district, as the subject of a message. */
 export const nameDistrictSource = (file: string | undefined, district: District): string =>
-  file ?? (isAdHoc(district) ? 'the ad hoc cluster on this host' : shippedDistrict);
+  file ?? (isAdHoc(district) ? 'the running part of the ad hoc cluster' : shippedDistrict);

@@ -36,6 +36,7 @@ export const formatRetirement = (retirement: RetirementReport): string => {
 export const formatRetirementOutcome = (
   { nodes, keys, voting = [] }: RetirementReport,
   invocation: Invocation,
+  { isAdHoc = false } = {},
 ): string => {
   const lines = keys ? formatKeys(keys, invocation) : [];
   if (voting.length > 0) {
@@ -44,7 +45,11 @@ export const formatRetirementOutcome = (
         'start or retire the voters that `greenwave status` shows as unreachable',
     );
   } else if (nodes.length > 0) {
-    lines.push(`done: stop any services that still run on ${nodes.join(', ')}`);
+    lines.push(
+      isAdHoc
+        ? 'done, but an ad hoc node that still runs will join again; press Ctrl-C in its terminal'
+        : `done: stop any services that still run on ${nodes.join(', ')}`,
+    );
   }
   return lines.join('\n');
 };
