@@ -31,7 +31,14 @@ test.each<[string, Sabotage, SiteName, RegExp]>([
   ],
   [
     'a turn is trapped on the way into flash',
-    edit('cabinet/rules/green-cut.ts', 'tied.includes(green)', 'false'),
+    {
+      // Each of the driver's three rules prevents this trap by itself.
+      ...edit('cabinet/rules/green-cut.ts', 'tied.includes(green)', 'false'),
+      also: {
+        ...edit('cabinet/rules/green-cut.ts', '[...rules.opposing, ...rules.circular]', '[]'),
+        also: edit('cabinet/heads.ts', '[...opposing, ...circular, ...overdue]', '[]'),
+      },
+    },
     'tJunction',
     /^yellow trap/,
   ],
