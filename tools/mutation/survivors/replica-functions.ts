@@ -23,6 +23,8 @@ export const replicaFunctions = {
     'forwardResponse: without index !== undefined',
   ],
   'No test case reaches this boundary, or fails this check alone.': [
+    'selectSnapshot: without index !== 0',
+    'buildResponse: without problems.length === 0',
     'replaceAfter: without cached !== undefined',
     'replaceAfter: !== becomes ===',
     'conflictsWithCommitted: without commit === 0',
@@ -50,6 +52,8 @@ export const replicaFunctions = {
   ],
   'No test case has enough entries, or large enough ones, to reach the limit of a batch or of uncommitted entries.':
     [
+      'batchAfter: never entries.length <= 1',
+      'batchAfter: <= becomes <',
       'validateProposal: never lastIndexOf(log) - commit >= UNCOMMITTE…',
       'validateProposal: >= becomes >',
       'batchAfter: without k > 0',
@@ -86,6 +90,7 @@ export const replicaFunctions = {
     'commitThrough: never changesValues(entry.command)',
   ],
   'No test case has a backlog or a snapshot of more than one batch, or a learner that lags.': [
+    'findCaughtUpVoters: without follower.match >= lastIndexOf(replica.l…',
     'buildResend: min without PREPARE_ENTRIES_MAX',
     'buildResend: min without Math.max(0, commit - index)',
     'buildResend: max without 0',
@@ -114,11 +119,7 @@ export const replicaFunctions = {
     'findAppliedIndex: min without lookUp(followers, proposal.from)?.beatI…',
     'validateProposal: > becomes >= (5)',
     'validateProposal: without code !== undefined',
-    'validateProposal: without { code }',
-    'validateProposal: !== becomes === (3)',
     'buildResponse: without code !== undefined',
-    'buildResponse: without { code }',
-    'buildResponse: !== becomes === (2)',
     'propose: === becomes !==',
     'forwardResponse: without code !== undefined',
     'forwardResponse: without { code }',
@@ -126,8 +127,23 @@ export const replicaFunctions = {
   ],
   'No test case truncates the log while a write is in flight, or fails a step of a state transfer.':
     [
-      'writeFrom: min without write.index',
+      'appendTransfer: never obstacle !== undefined',
+      'isUnwanted: without isTransferred(tentativeState(replica), …',
       'appendCommand: never draft.obstacle !== undefined',
       'receivePart: without draft.obstacle !== undefined',
     ],
+  'No test case has an observer that omits the history.': [
+    'selectSnapshot: without { omitsHistory }',
+    'requestMissing: without omitsHistory',
+    'requestMissing: without { omitsHistory }',
+    'fetchSnapshot: without { omitsHistory: true }',
+    'createInitialContext: without { omitsHistory: true }',
+    'createInitialContext: without isObserver (2)',
+    'createInitialContext: without input.omitsHistory',
+  ],
+  'No test case proposes a commit of a replicated actor.': [
+    "validateProposal: never command.kind === 'actor.commit' && comm…",
+    'validateProposal: without command.term !== term (2)',
+    'validateProposal: !== becomes === (2)',
+  ],
 };
