@@ -6,6 +6,7 @@ import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { HistoryEntry } from '../../../protocol/cluster/audit.ts';
+import { withAmberFlash } from '../../cabinet/amber-flash.ts';
 import { nextPort } from '../../ports.ts';
 import { crossroads } from '../crossroads.ts';
 import { type RunningDistrict, startDistrict } from '../district.ts';
@@ -65,7 +66,8 @@ const openFailingLink = async (trigger: 'nonce' | 'order' | 'commit', forMs: num
 describe.skipIf(!hasNats('orders over a failing link'))('an order', { timeout: 400_000 }, () => {
   beforeAll(async () => {
     server = await NatsServer.open(sandbox);
-    run = await startDistrict(sandbox, crossroads(1, discoveryPort(24), 'north'));
+    // A command of the previous release does not recognise the default red flash.
+    run = await startDistrict(sandbox, withAmberFlash(crossroads(1, discoveryPort(24), 'north')));
     await startGateway('current');
   }, 120_000);
   afterAll(async () => {

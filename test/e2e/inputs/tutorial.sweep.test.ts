@@ -98,7 +98,7 @@ test('the tutorial leads to a crossing that serves its button, also after a rebo
   );
   expect(await run(`${lampTest.trim()} 2>&1 || echo "exit $?"`)).toMatch(/unreviewed.*exit 2/s);
   // The review shortens the greens, to save time.
-  await run(`sed -i -E 's/("m(in|ax)GreenS"): [0-9.]+/\\1: 3/g' crossing.json`);
+  await run(`sed -i -E 's/("m(in|ax)GreenS"): [0-9.]+/\\1: 4/g' crossing.json`);
   await run(review);
   await run(pins);
   expect(await run(lampTest)).toContain('x1: every output read back as commanded');

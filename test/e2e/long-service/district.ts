@@ -3,12 +3,15 @@
  * and n3 share x2. Only n3 is ever restarted, so all other processes keep whatever they leak.
  */
 
+import { once } from 'node:events';
 import { mkdirSync, rmSync } from 'node:fs';
 import { expect, vi } from 'vitest';
+import WebSocket from 'ws';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import { readDistrict } from '../../../runtime/files/district-file.ts';
 import { type Observer, withObserver } from '../../../runtime/operator/observer.ts';
+import { STREAM_PATH } from '../../../visualizer/model/stream-messages.ts';
 import { acceptTimes } from '../../cabinet/accepted-times.ts';
 import { crossroad, crossroads, relaxedTiming } from '../crossroads.ts';
 import { discoveryPort, type Process, Sandbox } from '../processes.ts';
@@ -76,6 +79,15 @@ export class ServicedDistrict {
         ? line.event.command.kind
         : [],
     );
+  }
+
+  /** Returns the number of journal lines that `watch` retains for its pages. */
+  async countRetainedLines(): Promise<number> {
+    const origin = /Web UI: (http:[\d.:/]+\d)/.exec(this.#get('watch').stderr)?.[1];
+    const page = new WebSocket(`${origin}${STREAM_PATH}`, { origin });
+    const [opening] = await once(page, 'message');
+    page.terminate();
+    return JSON.parse(opening).backlogCount;
   }
 
   /** Suspends the leader until another node is elected. */

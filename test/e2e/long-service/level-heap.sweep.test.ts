@@ -2,6 +2,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { commandTable } from '../../../protocol/cluster/log-commands.ts';
 import type { Observer } from '../../../runtime/operator/observer.ts';
+import { LINES_MAX } from '../../../visualizer/model/history.ts';
 import { listCommands } from './commands.ts';
 import { ServicedDistrict } from './district.ts';
 
@@ -15,11 +16,11 @@ const SAMPLES_PER_ROUND = 12;
 const COMMANDS_PER_SAMPLE = 45;
 /** After this round, the bounded histories are full. */
 const BASELINE_ROUND = 4;
-/**
- * A replica's heap varies by about 4 MB between compactions. The journal that `watch` retains has a
- * fixed number of lines, but their size varies too.
- */
+/** A replica's heap varies by about 4 MB between compactions. */
 const GROWTH_MB_MAX = { n1: 3, n2: 3, x1: 0.5, x2: 0.5, watch: 6 };
+
+/** `watch` retains a journal for longer than this test runs. Its limit assumes lines of this size. */
+const MB_PER_JOURNAL_LINE = 100 / LINES_MAX;
 
 let serial = 0;
 
@@ -69,7 +70,7 @@ const sampleHeapsMB = (district: ServicedDistrict) =>
       };
       await Promise.all(Object.keys(GROWTH_MB_MAX).map(measure));
     }
-    return lowest;
+    return { ...lowest, lines: await district.countRetainedLines() } as Record<string, number>;
   });
 
 test('after 15,000 commands with elections, merges and key changes, every heap is level', {
@@ -89,10 +90,11 @@ test('after 15,000 commands with elections, merges and key changes, every heap i
     heapsMB.push(await sampleHeapsMB(district));
   }
   console.table(heapsMB);
+  const growthOf = (name: string) =>
+    (heapsMB.at(-1)?.[name] ?? Number.NaN) - (heapsMB[BASELINE_ROUND - 1]?.[name] ?? Number.NaN);
   for (const [name, limitMB] of Object.entries(GROWTH_MB_MAX)) {
-    const series = heapsMB.map((heaps) => heaps[name] ?? Number.NaN);
-    const growthMB = (series.at(-1) ?? Number.NaN) - (series[BASELINE_ROUND - 1] ?? Number.NaN);
-    expect.soft(growthMB, `${name}: ${series.join(', ')} MB`).toBeLessThan(limitMB);
+    const journalMB = name === 'watch' ? MB_PER_JOURNAL_LINE * growthOf('lines') : 0;
+    expect.soft(growthOf(name) - journalMB, name).toBeLessThan(limitMB);
   }
   // Only an upgrade begins the registers, and `merge` checks the outcome of its records.
   // A district has no replicated actor.
