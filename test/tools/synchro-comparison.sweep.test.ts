@@ -46,7 +46,7 @@ describe.runIf(existsSync(tempe))('Tempe', () => {
     const plans = [text, retimed].flatMap((one, k) => listTimingPlans(readTables(one), `plan${k}`));
     const { district } = importUtdf(text, { name: 'tempe', plans });
     const controllers = readUtdfControllers(retimed);
-    expect(controllers.filter(({ cycleS }) => cycleS === 100).length).toBeGreaterThan(170);
+    expect(controllers.filter(({ cycleS }) => cycleS === 100)).toHaveLength(170);
     const deviating: string[] = [];
     for (const expected of controllers)
       if ((await judgeSecondPlan(district, expected)).excessive.length > 0)
