@@ -71,10 +71,13 @@ describe.skipIf(isSkipped(title, missingForHosts) || !hasNats(title))(title, () 
 
   /** Waits until the control centre has every event of the given districts exactly once. */
   const expectAllEventsAtCentre = async (districts: readonly string[]) => {
+    // Consecutive chunks of a log can begin at the same time, but not end at the same row.
+    const identifyChunk = ({ intersection, untilMs, bookmarks }: LogChunk) =>
+      JSON.stringify([intersection, untilMs, bookmarks]);
     const idsIn = async (host: string, stream: string) =>
       (await city.readStream<CityEvent | LogChunk>(host, stream))
         .filter(({ district }) => districts.includes(district))
-        .map((one) => ('id' in one ? one.id : `${one.intersection} ${one.fromMs}`) + one.district)
+        .map((one) => ('id' in one ? one.id : identifyChunk(one)) + one.district)
         .sort();
     const endMs = performance.now() + 90_000;
     for (;;) {
