@@ -391,7 +391,12 @@ const checkEnding = ({ title, frames }: ShownReplay, { lines, slackMs }: Journal
     const node = findNode(id);
     const times = select(around, 'said').flatMap((line) => (line.node === node ? line.t : []));
     const gapsMs = [...times, untilMs].map((t, k) => t - (times[k - 1] ?? fromMs));
-    if (Math.max(...gapsMs) > 4000) problems.push(`${id} kept its plan without a running node`);
+    // Until a node is in a cluster, it only announces itself, every 5 s.
+    const hasBeaten = select(lines, 'said').some(
+      (line) => line.node === node && line.type === 'detector.beat' && line.t <= fromMs,
+    );
+    if (Math.max(...gapsMs) > (hasBeaten ? 4000 : 6000))
+      problems.push(`${id} kept its plan without a running node`);
   }
   return problems;
 };
