@@ -111,9 +111,14 @@ def shortened(key, spans, releases):
     return spans
 
 
-def ahead_ms(pairs):
-    """Returns the clock offset that aligns the most granted greens with recorded ones, or None."""
+def ahead_ms(pairs, heard_ms, bound_ms):
+    """
+    Returns the clock offset that aligns the most granted greens with recorded ones, or None. Greens
+    repeat, so an offset that is off by a cycle can fit as well, but is far from `heard_ms`.
+    """
     offsets = sorted(lit - agreed for agreed, lit in pairs)
+    if heard_ms is not None:
+        offsets = [one for one in offsets if abs(one - heard_ms) <= HEARD_MS + bound_ms + LATE_MS]
     best = []
     for k, least in enumerate(offsets):
         near = [offset for offset in offsets[k:] if offset - least <= FIT_MS]
@@ -131,12 +136,15 @@ def judge_agreed(intersection, spells, record, findings):
         for (term, place, group), spans in agreed_on(record).items()
         if place == intersection['id']
     }
+    ahead = heard_ahead_ms(record)
     count = 0
     for term in sorted({term for term, _ in rights}):
         mine = {group: spans for (of, group), spans in rights.items() if of == term}
         lit = {group: runs(spells[group], GREEN) for group in mine}
         offset_ms = ahead_ms(
-            [(span[0], one[0]) for group in mine for span in mine[group] for one in lit[group]]
+            [(span[0], one[0]) for group in mine for span in mine[group] for one in lit[group]],
+            ahead.get(term),
+            record['clockBoundMs'],
         )
         if offset_ms is None:
             continue
