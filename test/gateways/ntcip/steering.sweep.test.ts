@@ -5,6 +5,7 @@ import type { Command } from '../../../gateways/ntcip/steering/command.ts';
 import { steeringMachine } from '../../../gateways/ntcip/steering/steering.ts';
 import type { VirtualController } from '../../../gateways/ntcip/virtual-controller/controller.ts';
 import { defaultDatabase } from '../../../gateways/ntcip/virtual-controller/database.ts';
+import { DEFAULT_MAX_WAIT_S } from '../../../protocol/district/signal-rules.ts';
 import { createRandom } from '../../../simulation/district/random.ts';
 import type { VirtualCabinet } from '../../../tools/ntcip/virtual-cabinet.ts';
 import {
@@ -99,7 +100,7 @@ describe('steering', () => {
     await cabinet.run(600, check);
     expect(broken).toEqual({ traps: 0, omittedPedestrians: 0 });
     expect(listModes(cabinet)).toEqual(['monitoring', 'adaptive']);
-    expect(findLongestWaitS(log, controller.timeMs)).toBeLessThan(170);
+    expect(findLongestWaitS(log, controller.timeMs)).toBeLessThan(DEFAULT_MAX_WAIT_S);
   });
 
   test('keeps control over a slow and lossy link to an agent with small requests', async () => {
