@@ -2,7 +2,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { commandTable } from '../../../protocol/cluster/log-commands.ts';
 import type { Observer } from '../../../runtime/operator/observer.ts';
-import { LINES_MAX } from '../../../visualizer/model/history.ts';
 import { listCommands } from './commands.ts';
 import { ServicedDistrict } from './district.ts';
 
@@ -19,8 +18,8 @@ const BASELINE_ROUND = 4;
 /** A replica's heap varies by about 4 MB between compactions. */
 const GROWTH_MB_MAX = { n1: 3, n2: 3, x1: 0.5, x2: 0.5, watch: 6 };
 
-/** `watch` retains a journal for longer than this test runs. Its limit assumes lines of this size. */
-const MB_PER_JOURNAL_LINE = 100 / LINES_MAX;
+/** `watch` retains its journal for longer than this test runs. A line takes about 470 bytes here. */
+const MB_PER_JOURNAL_LINE = 500e-6;
 
 let serial = 0;
 
