@@ -18,8 +18,11 @@ export const MODES = ['fixed', 'coordinated, no sensors', 'coordinated, constant
 export type Mode = (typeof MODES)[number];
 
 export const TOLERANCE_S = 1;
-/** A controller that starts with `stageAfterFlash` can need several cycles to synchronise. */
-const WARM_UP_CYCLES = 5;
+/**
+ * A controller that starts with `stageAfterFlash` can need several cycles to synchronise. It takes
+ * longest if the waiting limit ends the first cycle early, and no green may be lengthened.
+ */
+const WARM_UP_CYCLES = 7;
 const COMPARED_CYCLES = 2;
 export const RUN_CYCLES = WARM_UP_CYCLES + COMPARED_CYCLES + 1;
 const QUEUE_VEHICLES = 10;
