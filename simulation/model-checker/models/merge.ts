@@ -183,5 +183,5 @@ export const mergeOfThree = mergeModel({
   title: 'a cluster of two voters and a single node, with orders',
   nodes: ['a', 'b', 'c'],
   bounds: { crashes: 0, drops: 0, duplicates: 0, timeouts: 1, beats: 0, requests: 3, letters: 3 },
-  counts: { states: 174_463, transitions: 617_353, depth: 35 },
+  counts: { states: 170_337, transitions: 605_774, depth: 31 },
 });
