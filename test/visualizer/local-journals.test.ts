@@ -10,7 +10,7 @@ test('the lamps of a frozen node are unknown until it writes again', () => {
   const lines: JournalLine[] = [];
   const { timing } = createDistrict(3);
   const feed = followLocalFeed('n1', timing, (line) => lines.push(line));
-  const readLamps = () => lines.flatMap((line) => (line.kind === 'lamps' ? line.lamps : []));
+  const readLamps = () => lines.flatMap((line) => (line.kind === 'lamps' ? [line.lamps] : []));
   const writeState = () =>
     feed.append({ t: 0, node: 'n1', kind: 'state', machine: 'node', value: 'running' });
 
