@@ -10,13 +10,20 @@
 
 import { mod, roundToMs, sumOf } from '../../../../protocol/arithmetic.ts';
 import { checkPlan } from '../../../../protocol/district/check-intersection.ts';
-import type { CycleGreens, Intersection, Program } from '../../../../protocol/district/district.ts';
+import type {
+  CycleGreens,
+  Group,
+  Intersection,
+  Program,
+} from '../../../../protocol/district/district.ts';
 import { hasInnerStopLines } from '../../../../protocol/district/inner-stop-lines.ts';
 import type { IntersectionPlan, Plan } from '../../../../protocol/district/plan.ts';
 import { findShortWindows } from '../../../../protocol/district/plan-windows.ts';
 import { isShared } from '../../../../protocol/district/queries.ts';
 import { memoise, memoiseLatest } from '../../../../protocol/memoise.ts';
 import { allowsStretching } from '../../../district/commands/plan-ids.ts';
+import { lampIn } from '../../intersection-model/green-times.ts';
+import { hasVehicleGreen } from '../../intersection-model/walks.ts';
 import type { OwnProgram } from '../stages/splits.ts';
 import { compileProgram, ownProgramOf } from './own-program.ts';
 import { stretchProgram } from './stretched-program.ts';
@@ -117,14 +124,22 @@ const stretchedCache = new WeakMap<
 >();
 
 /**
- * Returns the program whose green intervals an intersection runs under a timing, if any. They
- * ignore calls, so an intersection with a signal group on call runs its stages instead.
+ * Green intervals ignore calls. That wastes time on a signal group without a call, unless it is a
+ * crossing that walks only beside vehicles.
  */
+const needsCalls = memoise((intersection: Intersection): boolean => {
+  const onCall = intersection.groups.filter((group) => group.onCall);
+  const steps = ownProgramOf(intersection)?.steps;
+  const walksBesideVehicles = ({ id, kind }: Group) =>
+    kind === 'pedestrian' &&
+    steps?.every(({ stage }) => !lampIn(stage, id) || hasVehicleGreen(intersection, stage));
+  return !onCall.every(walksBesideVehicles);
+});
+
+/** Returns the program whose green intervals an intersection runs under a timing, if any. */
 const findProgram = (intersection: Intersection, timing: SignalTiming): Program | undefined => {
   const existing = existingTimingOf(intersection);
-  if (!existing || isShared(intersection) || intersection.groups.some(({ onCall }) => onCall)) {
-    return undefined;
-  }
+  if (!existing || isShared(intersection) || needsCalls(intersection)) return undefined;
   if (isSameTiming(timing, existing)) return intersection.programs?.[0];
   if (!timing.stretchesCycleGreens || timing.coordinated) return undefined;
   const { splits, offsetS } = timing;

@@ -9,6 +9,7 @@ import { STRETCHING_NAME } from '../../../../machines/district/commands/plan-ids
 import {
   assemblePlan,
   existingTimingOf,
+  findCycleGreens,
   type SignalTiming,
 } from '../../../../machines/signals/signal-control/plans/existing-timing.ts';
 import { ownProgramOf } from '../../../../machines/signals/signal-control/plans/own-program.ts';
@@ -38,7 +39,7 @@ const drawSite = (random: Random): { intersection: Intersection; existing: Signa
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
     const base = randomIntersection(random);
     const timetable = randomCycleGreens(random, base);
-    if (!timetable || base.groups.some(({ onCall }) => onCall)) continue;
+    if (!timetable) continue;
     const program = { id: '0', offsetS: 0, steps: [], timetable };
     const shown = (ownProgramOf({ ...base, programs: [program] })?.steps ?? []).filter(
       ({ stage }) => base.stages.includes(stage),
@@ -51,7 +52,7 @@ const drawSite = (random: Random): { intersection: Intersection; existing: Signa
     const programs = [{ ...program, steps }];
     const intersection: Intersection = { ...base, control: 'coordinated', maxWaitS: 600, programs };
     const existing = existingTimingOf(intersection);
-    if (existing) return { intersection, existing };
+    if (existing && findCycleGreens(intersection, existing)) return { intersection, existing };
   }
   throw new Error('found no intersection with a timetable');
 };
