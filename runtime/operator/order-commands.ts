@@ -185,10 +185,13 @@ export const doLampsFollow = (
     }
     case 'dark':
       return all.length > 0 && all.every((lamp) => lamp === 'dark');
-    case 'stage':
-      return stages.some(
-        ({ id, green }) => id === of && green.every((group) => lamps[group] === 'green'),
-      );
+    case 'stage': {
+      const stage = stages.find(({ id }) => id === of);
+      const own = groups.filter(({ id }) => stage?.green.includes(id));
+      // A walk may have ended before the order arrives, or wait for a call.
+      const held = own.filter(({ kind, onCall }) => kind !== 'pedestrian' && !onCall);
+      return !!stage && (held.length > 0 ? held : own).every(({ id }) => lamps[id] === 'green');
+    }
     case 'normal':
       return isSignalling;
     default:

@@ -98,6 +98,20 @@ describe('whether the lamps follow an order', () => {
     expect(follow(order, lamps)).toBe(expected);
   });
 
+  test('a stage is shown once its vehicles have green, even if its walk has ended', () => {
+    const [road] = crossroads.groups as [Group];
+    const groups = [road, { ...road, id: 'walk', kind: 'pedestrian' as const }];
+    const stages = [
+      { id: 'both', green: [road.id, 'walk'] },
+      { id: 'alone', green: ['walk'] },
+    ];
+    const isShown = (of: string, lamp: Lamp) =>
+      doLampsFollow({ order: 'stage', of }, { [road.id]: lamp, walk: 'red' }, { groups, stages });
+    expect(isShown('both', 'green')).toBe(true);
+    expect(isShown('both', 'red')).toBe(false);
+    expect(isShown('alone', 'red')).toBe(false);
+  });
+
   test('all-red flashing follows a flash order if the district file specifies red for all groups', () => {
     expect(follow('flash', ['flashingRed', 'flashingRed'], 'red')).toBe(true);
     expect(follow('flash', ['dark', 'dark'], 'red')).toBe(false);
