@@ -23,6 +23,16 @@ export const readClock = (timeZone: string, unixMs: number): string => {
   return format.format(unixMs);
 };
 
+/** Returns the minute by which a schedule goes. It stands still while the clocks repeat an hour. */
+const readScheduleMinute = (timeZone: string, unixMs: number): string => {
+  const zoned = Temporal.Instant.fromEpochMilliseconds(Math.floor(unixMs)).toZonedDateTimeISO(
+    timeZone,
+  );
+  const isRepeated = !zoned.equals(zoned.toPlainDateTime().toZonedDateTime(timeZone));
+  const change = isRepeated && zoned.add({ milliseconds: 1 }).getTimeZoneTransition('previous');
+  return readClock(timeZone, change ? change.epochMilliseconds - 1 : unixMs).slice(0, 5);
+};
+
 /** The plans within and outside a daily period. Without one, no plan is due. */
 export interface Schedule {
   readonly from: string;
@@ -37,7 +47,7 @@ export const findExpectedPlan = (
   { from, to, within, outside }: Schedule,
   unixMs: number,
 ): ConfiguredPlan => {
-  const time = readClock(timeZone, unixMs).slice(0, 5);
+  const time = readScheduleMinute(timeZone, unixMs);
   const isWithin = from < to ? time >= from && time < to : time >= from || time < to;
   const due = isWithin ? within : outside;
   return plans.find(({ id }) => id === due) ?? (plans[0] as ConfiguredPlan);
