@@ -15,7 +15,8 @@ import { editCorridor } from '../../scenario/corridor-fixture.ts';
 
 warnIfSumoMissing('a street with blocked exits');
 
-const SEEDS = [1, 2, 3];
+/** The time varies by about 90 s between seeds, so a few of them show nothing. */
+const SEEDS = Array.from({ length: 18 }, (_, k) => k + 1);
 const CLOSED_FROM_S = 180;
 const END_S = 900;
 /**
@@ -23,7 +24,7 @@ const END_S = 900;
  * share must be small, because most trips lead to a closed exit under any control.
  */
 const LOCK_UP = { share: 0.05, withinS: 120 };
-/** One vehicle that turns into a full link can block its lane, so the mean of few seeds varies. */
+/** One vehicle that turns into a full link can block its lane, so even this mean varies. */
 const TOLERANCE = 0.1;
 
 const SHORT_BLOCKS = editCorridor(
@@ -37,6 +38,7 @@ const CLOSURE = `<variableSpeedSign id="closure" lanes="1-10_0 1-10_1 3-4_0 3-4_
 
 test.skipIf(!isInstalled)(
   'with zones, a street whose exits are blocked locks up no sooner than under actuated control',
+  { timeout: 1_800_000 },
   () =>
     inTemporaryFolder(async (folder) => {
       const built = await buildScenario(readTables(SHORT_BLOCKS), {
