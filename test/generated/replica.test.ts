@@ -826,6 +826,14 @@ const events = {
   'replica.propose, from c, ticket 1': { ...usual['replica.propose'], from: 'c', ticket: 1 },
   'replica.propose, ticket 1': { ...usual['replica.propose'], ticket: 1 },
   'replica.propose, ticket 2': { ...usual['replica.propose'], ticket: 2 },
+  'replica.request, command actor.commit': {
+    ...usual['replica.request'],
+    command: { kind: 'actor.commit', term: 1, text: '{}', receipts: [] },
+  },
+  'replica.request, command actor.commit (2)': {
+    ...usual['replica.request'],
+    command: { kind: 'actor.commit', term: 2, text: '{}', receipts: [] },
+  },
   'replica.request, command contract.prepare': {
     ...usual['replica.request'],
     command: {
@@ -2103,6 +2111,20 @@ given('a node; genesis.formed; election.elected; storage.written, ticket 1; repl
   replica.propose, command district.admit z, ticket 1 → stays
     says wire.send of 489 characters, digest e5d275b570479de6
     says replica.refused of 434 characters, digest 45d59dd9c3c1e231
+  replica.request, command actor.commit → stays
+    says replica.appended {index: 2, term: 1, matched: 2, commit: 1}
+    says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000002, value: {term: 1,
+      command: {kind: actor.commit, term: 1, text: "{}", receipts: []}}}], removes: [{from:
+      log/000000000002, until: "log/~"}]}
+    says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 1, prevTerm: 1, entries:
+      [{term: 1, command: {kind: actor.commit, term: 1, text: "{}", receipts: []}}], commit: 1}}
+    says replica.answered {owner: x, ticket: 1, problems: [], transient: false, index: 2}
+    log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
+      df65ec3e2c37e9e0, term: 1}}}, {term: 1, command: {kind: actor.commit, term: 1, text: "{}",
+      receipts: []}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket: 2, index: 2}]
+  replica.request, command actor.commit (2) → stays
+    says replica.answered {owner: x, ticket: 1, problems: ["the state was computed in term 2, but
+      the term is 1"], transient: false}
   replica.nack, no isMember, no lost, term 1 → stays
     says wire.send {to: a, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
       [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:

@@ -141,9 +141,4 @@ export const replicaFunctions = {
     'createInitialContext: without isObserver (2)',
     'createInitialContext: without input.omitsHistory',
   ],
-  'No test case proposes a commit of a replicated actor.': [
-    "validateProposal: never command.kind === 'actor.commit' && comm…",
-    'validateProposal: without command.term !== term (2)',
-    'validateProposal: !== becomes === (2)',
-  ],
 };

@@ -215,6 +215,11 @@ const proposals = [
     [...established, request(retried)],
     [request(retried), request({ ...retried, requestId: '2'.repeat(16) })],
   ),
+  // The state of a replicated actor is valid only in the term in which it was computed.
+  ...tryEach(
+    established,
+    [1, 2].map((term) => request({ kind: 'actor.commit', term, text: '{}', receipts: [] })),
+  ),
   // A lease is valid only on the clock of the term in which it was computed.
   ...[1, 2].flatMap((term) =>
     [openTimescale(), grantRight('p', 0, 9000), grantOrderedFlash(0, 9000)].map((command) => [
