@@ -15,12 +15,7 @@ import {
   readResults,
   replaceTables,
 } from '../../tools/bench/control/results.ts';
-import {
-  STUDY_TABLES,
-  type TableName,
-  WITH_ADVANCE,
-  WITH_EXISTING,
-} from '../../tools/bench/control/table-list.ts';
+import { STUDY_TABLES, type TableName } from '../../tools/bench/control/table-list.ts';
 import { TABLE_FORMATS } from '../../tools/bench/control/table-text.ts';
 import { listMissedTargets } from '../../tools/bench/control/targets.ts';
 import { openRunCache } from '../../tools/bench/run-cache.ts';
@@ -67,17 +62,25 @@ test('a second baseline gets columns and a sentence, and no target applies to it
   expect(listMissedTargets(networks)).toEqual([]);
 });
 
-test('the corridor table compares both kinds of detection with both timings', () => {
+test('the corridor table compares adaptive control with both timings', () => {
   const text = TABLE_FORMATS.corridors(createCorridorRows());
-  expect(text).toContain(
-    '| 100.0 ± 0.0 | 80.0 ± 0.0 | 60.0 ± 0.0 | −40 ± 0 % | −25 ± 0 % | 50.0 ± 0.0 | −50 ± 0 % | −38 ± 0 % |',
-  );
-  expect(text).toMatch(
-    /existing detectors, the mean.* is −40 %.*retime.* is −25 %.*advance loops, the mean.* is −50 %/s,
-  );
+  expect(text).toContain('| 100.0 ± 0.0 | 60.0 ± 0.0 | −40 ± 0 % | 80.0 ± 0.0 | −25 ± 0 % |');
+  expect(text).toMatch(/overloaded streets, the mean.* is −40 %.*retimed.* is −25 %/s);
 });
 
-test('the corridors get a table of risks with paired intervals only if those were measured', () => {
+test('advance loops are compared with the existing timing and with the zones alone', () => {
+  const rows = Object.entries({ Existing: 100, Adaptive: 80, 'Advance loops': 60 }).map(
+    ([control, delayS]): Row => ({
+      table: 'advance-loops',
+      network: 'elliot-213',
+      control,
+      figures: { delayS: [delayS, delayS] },
+    }),
+  );
+  expect(TABLE_FORMATS['advance-loops'](rows)).toContain('| elliot-213 | −40 ± 0 % | −25 ± 0 % |');
+});
+
+test('the corridors get a table of risks with paired intervals', () => {
   const worstMovement = {
     light: '9',
     movement: 'EBL',
@@ -95,9 +98,8 @@ test('the corridors get a table of risks with paired intervals only if those wer
         },
   );
   expect(TABLE_FORMATS.corridors(rows)).toContain(
-    '| 2.5 → 2.5 (0.0 ± 12.7) | **65.0 → 55.0 (−10.0 ± 0.0)** | EBL at 9: 30.0 → 42.0 (+12.0 ± 3.0) |',
+    '| 2.5 → 2.5 (0.0 ± 12.7) |  | **65.0 → 55.0 (−10.0 ± 0.0)** |  |  |  | EBL at 9: 30.0 → 42.0 (+12.0 ± 3.0) |',
   );
-  expect(TABLE_FORMATS.corridors(createCorridorRows())).not.toContain('loses most');
 });
 
 test('an overloaded street stays in the table, marked, and is left out of its means', () => {
@@ -106,7 +108,6 @@ test('an overloaded street stays in the table, marked, and is left out of its me
   );
   expect(text).toContain('| Elliot Road, **overloaded** (213, 215, 216, 219) | 900.0');
   expect(text).toContain(`is −40 %. Delay falls significantly on ${CORRIDORS.length - 1} of`);
-  expect(text).toContain('Elliot Road (150 of 1000 on NBT at 213)');
 });
 
 test('the collisions of `sumo-actuated` get a column only if they were measured', () => {
@@ -186,16 +187,23 @@ test.each<[string, Row[], RegExp]>([
 
 test.each<[string, Row[], RegExp]>([
   [
-    'a corridor loses',
-    createCorridorRows(editElliot(WITH_EXISTING, { figures: { delayS: [101, 101] } })),
-    /elliot-213, Adaptive \(existing\): delayS rises/,
+    'a corridor loses much',
+    createCorridorRows(editElliot('Adaptive', { figures: { delayS: [111, 111] } })),
+    /elliot-213, Adaptive: delayS rises/,
+  ],
+  [
+    'a corridor gains a risk that it did not have',
+    createCorridorRows(({ control }) => ({
+      figures: { strandedTurns: control === 'Adaptive' ? [1, 1] : [0, 0] },
+    })),
+    /elliot-213, Adaptive: strandedTurns rises/,
   ],
   [
     'the corridors gain too little',
     createCorridorRows(
-      ({ control }) => control === WITH_ADVANCE && { figures: { delayS: [85, 85] } },
+      ({ control }) => control === 'Adaptive' && { figures: { delayS: [99, 99] } },
     ),
-    /existing\+advance\): the mean gain is below/,
+    /corridors: the mean gain is below/,
   ],
   [
     'too few streets serve their counts',
@@ -227,8 +235,8 @@ test('a street that keeps its timing lowers the mean gain of retime', () => {
       ),
       createCorridorRows(),
     );
-  expect(listMisses(CORRIDORS.length / 2 - 1)).toEqual([]);
-  expect(listMisses(CORRIDORS.length / 2 + 1)).toEqual([
+  expect(listMisses(Math.floor(CORRIDORS.length / 2) - 1)).toEqual([]);
+  expect(listMisses(Math.ceil(CORRIDORS.length / 2) + 1)).toEqual([
     'synchro-retiming: the mean gain is below 5 %',
   ]);
 });

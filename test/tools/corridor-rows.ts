@@ -2,9 +2,8 @@
 
 import { CORRIDORS } from '../../tools/bench/control/networks.ts';
 import type { Row } from '../../tools/bench/control/results.ts';
-import { WITH_ADVANCE, WITH_EXISTING } from '../../tools/bench/control/table-list.ts';
 
-const DELAYS_S = { Existing: 100, Retimed: 80, [WITH_EXISTING]: 60, [WITH_ADVANCE]: 50 };
+const DELAYS_S = { Existing: 100, Retimed: 80, Adaptive: 60 };
 
 export const SHORTFALL = {
   unservedCounts: [{ node: '213', movement: 'NBT', countedVph: 1000, unserved: 150 }],

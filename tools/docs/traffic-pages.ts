@@ -35,6 +35,7 @@ const describeRetimingGain = (): string => {
 export const TRAFFIC_SECTIONS = {
   trafficConditions: describeConditions,
   trafficCorridors: generateTable('corridors'),
+  trafficAdvanceLoops: generateTable('advance-loops'),
   trafficFailures: generateTable('failures'),
   trafficNetworks: generateTable('networks'),
   trafficMaps: generateTable('maps'),

@@ -9,23 +9,9 @@ import { computeMean } from '../../../studies/comparison/statistics.ts';
 import { type Comparison, compareRows, estimateChange, isBaseline } from './comparison.ts';
 import { CORRIDORS, type Corridor } from './networks.ts';
 import type { Row } from './results.ts';
-import { WITH_ADVANCE, WITH_EXISTING } from './table-list.ts';
 
 /** With fewer streets that are not overloaded, further ones must be listed. */
 export const COUNTED_CORRIDORS_MIN = 8;
-
-export interface AdaptiveControl {
-  /** The name of its rows in the results. */
-  readonly control: typeof WITH_EXISTING | typeof WITH_ADVANCE;
-  /** Its detection, as in a sentence. `legend` is the short form. */
-  readonly detection: string;
-  readonly legend: string;
-}
-
-export const ADAPTIVE_CONTROLS: readonly AdaptiveControl[] = [
-  { control: WITH_EXISTING, detection: 'the existing detectors', legend: 'existing detectors' },
-  { control: WITH_ADVANCE, detection: 'added advance loops', legend: 'advance loops' },
-];
 
 export const listMeasuredCorridors = (rows: readonly Row[]): Corridor[] =>
   CORRIDORS.filter(({ name }) => rows.some(({ network }) => network === name));

@@ -51,7 +51,8 @@ const defineCorridor = (
   ...options,
 });
 
-export const CORRIDORS = [
+/** These streets served to tune both adaptive control and `retime`. */
+const TUNING_STREETS = [
   defineCorridor('Southern Avenue', [127, 128, 129]),
   defineCorridor('Broadway Road', [94, 96, 97]),
   defineCorridor('Elliot Road', [213, 215, 216, 219]),
@@ -61,20 +62,32 @@ export const CORRIDORS = [
   defineCorridor('Rural Road', [147, 150, 165]),
   defineCorridor('Warner Road', [229, 231, 232]),
   defineCorridor('Scottsdale Road', [17, 18, 224]),
-  defineCorridor('McClintock Drive', [99, 114, 115], HELD_OUT),
-  defineCorridor('Kyrene Road', [180, 196, 208], HELD_OUT),
-  // Too many of the streets above are overloaded. These were listed before their first run, as three
-  // consecutive coordinated signals with counts on a street that the table did not have.
+  defineCorridor('McClintock Drive', [99, 114, 115]),
+  defineCorridor('Kyrene Road', [180, 196, 208]),
   defineCorridor('Curry Road', [8, 9, 10]),
   defineCorridor('Mill Avenue', [117, 91, 71]),
-  defineCorridor('Rio Salado Parkway', [20, 37, 61], HELD_OUT),
-  defineCorridor('Guadalupe Road', [186, 188, 191], HELD_OUT),
-  // Curry Road and Mill Avenue are overloaded too. These were then listed before their first run:
-  // the busiest such signals of three streets with volume-to-capacity ratios below 0.8.
+  defineCorridor('Rio Salado Parkway', [20, 37, 61]),
+  defineCorridor('Guadalupe Road', [186, 188, 191]),
   defineCorridor('Baseline Road West', [152, 153, 154]),
   defineCorridor('Priest Drive North', [24, 13, 6]),
   defineCorridor('Rural Road North', [93, 82, 76]),
 ];
+
+export const CORRIDORS = [
+  ...TUNING_STREETS,
+  defineCorridor('Warner Road', [236, 240, 244]),
+  defineCorridor('Rural Road', [33, 49, 517]),
+  defineCorridor('Elliot Road', [203, 204, 205], HELD_OUT),
+  defineCorridor('Priest Drive', [69, 68, 86], HELD_OUT),
+  defineCorridor('McClintock Drive', [51, 66, 525], HELD_OUT),
+];
+
+/** The held-out corridors, and the first five of the others that serve their counts. */
+export const ADVANCE_LOOP_CORRIDORS = CORRIDORS.filter(
+  ({ name, isHeldOut }) =>
+    isHeldOut ||
+    ['elliot-213', 'university-25', 'priest-105', 'rural-147', 'scottsdale-17'].includes(name),
+);
 
 /**
  * Busy streets on which only the error of the loops' estimate is judged. They were chosen by their
@@ -117,7 +130,7 @@ const HELD_OUT_FOR_RETIMING = [
  */
 export const RETIMED_CORRIDORS: readonly Corridor[] = [
   ...HELD_OUT_FOR_RETIMING,
-  ...CORRIDORS.map(({ isHeldOut, ...corridor }) => corridor),
+  ...TUNING_STREETS,
   defineCorridor('Ruby Road', [3, 6], { file: `${OTHER_FILES}/i19-ruby-am-120.csv` }),
   defineCorridor('Sedona', [20, 14, 9, 10, 7, 3], { file: `${OTHER_FILES}/sedona-optimized.csv` }),
 ];

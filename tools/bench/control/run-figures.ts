@@ -22,7 +22,6 @@ export const RUN_FIGURES = {
   strandedTurns: (run) => run.riskCounts?.strandedTurns,
   caughtChanges: (run) => run.riskCounts?.caughtChanges,
   signalCollisions: (run) => run.riskCounts?.signalCollisions,
-  otherCollisions: (run) => run.riskCounts?.otherCollisions,
   collisions: (run) => run.collisions,
   teleports: (run) => run.teleports,
   keptLights: ({ lightCount, controlledLights }) =>

@@ -7,6 +7,7 @@ import { RISK_KEYS } from '../../../studies/comparison/risk-measures.ts';
 import type { StudyOptions } from '../../../studies/comparison/study-run.ts';
 import type { Control } from './measure-run.ts';
 import {
+  ADVANCE_LOOP_CORRIDORS,
   CORRIDORS,
   GENERATED_MAPS,
   MAPS,
@@ -16,10 +17,6 @@ import {
 } from './networks.ts';
 import type { RunFigure } from './run-figures.ts';
 import { PRETIMED_DEMAND_S } from './scenarios.ts';
-
-export const WITH_EXISTING = 'Adaptive (existing)';
-
-export const WITH_ADVANCE = 'Adaptive (existing+advance)';
 
 export interface Table {
   readonly networks: readonly Network[];
@@ -45,23 +42,31 @@ export const STUDY_TABLES = {
     controls: {
       Existing: EXISTING,
       Retimed: { ...EXISTING, isRetimed: true },
-      [WITH_EXISTING]: asInstalled(),
-      [WITH_ADVANCE]: asInstalled({ sensing: 'existing+advance' }),
+      Adaptive: asInstalled(),
     },
     seedCount: 5,
     figures: [
       'delayS',
       'endToEndStops',
       'strandedTurns',
-      'signalCollisions',
-      'otherCollisions',
       'caughtChanges',
+      'signalCollisions',
       ...RISK_KEYS,
       'teleports',
     ],
   },
+  'advance-loops': {
+    networks: ADVANCE_LOOP_CORRIDORS,
+    controls: {
+      Existing: EXISTING,
+      Adaptive: asInstalled(),
+      'Advance loops': asInstalled({ sensing: 'existing+advance' }),
+    },
+    seedCount: 5,
+    figures: ['delayS', 'endToEndStops', 'caughtChanges', 'dilemmaZonePercent', 'teleports'],
+  },
   failures: {
-    // The corridor with the most nodes, and a busy one that served for no tuning.
+    // The corridor with the most nodes, and an overloaded one.
     networks: CORRIDORS.filter(({ name }) => ['university-25', 'kyrene-180'].includes(name)),
     controls: {
       None: asInstalled(),

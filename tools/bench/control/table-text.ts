@@ -1,5 +1,6 @@
 /** Formats the rows of each traffic table as Markdown. A significant rise is bold. */
 
+import { sumOf } from '../../../protocol/arithmetic.ts';
 import { nameMovement } from '../../../studies/comparison/movement-losses.ts';
 import {
   RISK_KEYS,
@@ -25,14 +26,9 @@ import {
   rises,
   valuesOf,
 } from './comparison.ts';
+import { compareControls, compareCounted } from './corridor-results.ts';
 import {
-  ADAPTIVE_CONTROLS,
-  type AdaptiveControl,
-  compareControls,
-  compareCounted,
-  listMeasuredCorridors,
-} from './corridor-results.ts';
-import {
+  ADVANCE_LOOP_CORRIDORS,
   CORRIDORS,
   GENERATED_MAPS,
   MAPS,
@@ -177,86 +173,30 @@ const summariseDelays = (changes: readonly Comparison[]): string =>
 const summariseStops = (changes: readonly Comparison[]): string =>
   `Stops from end to end fall on ${count(changes, falls, 'endToEndStops')}, and rise on ${count(changes, rises, 'endToEndStops')}.`;
 
-const summariseAdaptive = (
-  rows: readonly Row[],
-  { control, detection }: AdaptiveControl,
-): string[] => {
-  const changes = compareCounted(rows, { before: 'Existing', after: control });
+const AGAINST_EXISTING = { before: 'Existing', after: 'Adaptive' };
+const AGAINST_RETIMED = { before: 'Retimed', after: 'Adaptive' };
+
+const summariseCorridors = (rows: readonly Row[]): string[] => {
+  const changes = compareCounted(rows, AGAINST_EXISTING);
   if (changes.length === 0) return [];
-  const overRetimed = compareCounted(rows, { before: 'Retimed', after: control });
-  const [allExisting, allRetimed] = ['Existing', 'Retimed'].map((before) =>
-    formatMeanChange(compareControls(rows, { before, after: control }), 'delayS'),
+  const heldOut = changes.filter(({ network }) => network.isHeldOut);
+  const overRetimed = compareCounted(rows, AGAINST_RETIMED);
+  const [allExisting, allRetimed] = [AGAINST_EXISTING, AGAINST_RETIMED].map((controls) =>
+    formatMeanChange(compareControls(rows, controls), 'delayS'),
   );
   return [
     [
-      `With ${detection}, ${summariseDelays(changes)}`,
+      `Without the overloaded streets, ${summariseDelays(changes)}`,
       summariseStops(changes),
-      `Against the timing that \`greenwave retime\` finds, ${summariseDelays(overRetimed)}`,
+      ...(heldOut.length > 0
+        ? [`On the held-out streets, the mean change is ${formatMeanChange(heldOut, 'delayS')}.`]
+        : []),
+      `Against the retimed signals, ${summariseDelays(overRetimed)}`,
       summariseStops(overRetimed),
       `With the overloaded streets, the two means would be ${allExisting} and ${allRetimed}.`,
+      describeJams(rows),
     ].join('\n'),
   ];
-};
-
-/** Names the largest shortfall of each overloaded street. */
-const describeOverloads = (rows: readonly Row[]): string[] => {
-  const streets = compareControls(rows, { before: 'Existing', after: 'Existing' }).flatMap(
-    ({ network, before: { unservedCounts: [worst] = [] } }) =>
-      worst
-        ? `${network.title} (${worst.unserved} of ${worst.countedVph} on ${worst.movement} at ${worst.node})`
-        : [],
-  );
-  return streets.length > 0
-    ? [
-        `The means omit the overloaded streets. Their largest shortfalls, in vehicles of the hour, are: ${streets.join(', ')}.`,
-      ]
-    : [];
-};
-
-const tabulateCorridorDelays = (rows: readonly Row[]): string => {
-  const between =
-    (before: string, after: string, cell: Cell): Cell =>
-    ({ network }) =>
-      compareControls(rows, { before, after })
-        .filter((one) => one.network === network)
-        .map(cell)
-        .join();
-  const adaptive = ADAPTIVE_CONTROLS.flatMap(({ control, legend }): [string, Cell][] => [
-    [`Adaptive, ${legend} (s)`, between('Existing', control, interval('after', 'delayS', 1))],
-    ['Against existing', between('Existing', control, change('delayS'))],
-    ['Against retimed', between('Retimed', control, change('delayS'))],
-  ]);
-  const columns: [string, Cell][] = [
-    ['Corridor (`INTID`)', nameWithSignals],
-    ['Existing delay (s)', interval('before', 'delayS', 1)],
-    ['Retimed delay (s)', interval('after', 'delayS', 1)],
-    ...adaptive,
-  ];
-  return formatTable(
-    columns.map(([heading]) => heading),
-    compareControls(rows, { before: 'Existing', after: 'Retimed' }).map((one) =>
-      columns.map(([, cell]) => cell(one)),
-    ),
-  );
-};
-
-/** Has a row for each corridor and kind of detection. */
-const tabulateByDetection = (rows: readonly Row[], columns: Record<string, Cell>): string => {
-  const changes = ADAPTIVE_CONTROLS.flatMap(({ control }) =>
-    compareControls(rows, { before: 'Existing', after: control }),
-  );
-  return tabulate(
-    listMeasuredCorridors(rows).flatMap((corridor) =>
-      changes.filter(({ network }) => network === corridor),
-    ),
-    {
-      Corridor: (one) =>
-        one.after.control === ADAPTIVE_CONTROLS[0]?.control ? markedName(one) : '',
-      Detection: ({ after }) =>
-        ADAPTIVE_CONTROLS.find(({ control }) => control === after.control)?.legend ?? '',
-      ...columns,
-    },
-  );
 };
 
 /** The mean of the baseline, and the paired change with its interval. A significant loss is bold. */
@@ -283,37 +223,69 @@ const worstMovement: Cell = ({ after: { worstMovement: worst } }) =>
     ? `${nameMovement(worst)}: ${formatPairedChange(worst.before, { mean: worst.change, margin: worst.changeMargin }, 1)}`
     : 'None';
 
-/** Returns no table for results that were measured without the risks. */
-const tabulateCorridorRisks = (rows: readonly Row[]): string[] => {
-  const keys = RISK_KEYS.filter((key) => rows.some(({ figures }) => figures[key]));
-  const columns = keys.map((key) => {
+const tabulateRisks = (changes: readonly Comparison[]): string => {
+  const columns = RISK_KEYS.map((key) => {
     const { name, unit } = RISK_MEASURES[key];
     return [`${name.replace(/^./, (c) => c.toUpperCase())} (${unit})`, riskChange(key)];
   });
-  return keys.length > 0
-    ? [
-        tabulateByDetection(rows, {
-          ...Object.fromEntries(columns),
-          'Movement that loses most (s)': worstMovement,
-        }),
-      ]
-    : [];
+  return tabulate(changes, {
+    Corridor: ({ network }) => network.name,
+    ...Object.fromEntries(columns),
+    'Movement that loses most (s)': worstMovement,
+  });
 };
 
-const formatCorridors: Format = (rows) =>
-  [
-    tabulateCorridorDelays(rows),
-    ...ADAPTIVE_CONTROLS.flatMap((one) => summariseAdaptive(rows, one)),
-    ...describeOverloads(rows),
-    describeJams(rows),
-    tabulateByDetection(rows, {
+const summariseRisks = (changes: readonly Comparison[]): string => {
+  const total = (figure: Figure) =>
+    (['before', 'after'] as const)
+      .map((side) => sumOf(changes.map((one) => computeMean(valuesOf(one[side], figure)))))
+      .map((sum) => sum.toFixed(0))
+      .join(' to ');
+  return (
+    `In an hour on all streets together, stranded turns go from ${total('strandedTurns')}, ` +
+    `changes that catch a turn from ${total('caughtChanges')}, ` +
+    `and collisions at signals from ${total('signalCollisions')}.`
+  );
+};
+
+const formatCorridors: Format = (rows) => {
+  const changes = compareControls(rows, AGAINST_EXISTING);
+  return [
+    tabulate(changes, {
+      'Corridor (`INTID`)': nameWithSignals,
+      ...delayColumns('Existing', 'Adaptive'),
+      ...against(
+        rows,
+        { control: 'Retimed' },
+        {
+          'Retimed delay (s)': interval('before', 'delayS', 1),
+          'Adaptive against that': change('delayS'),
+        },
+      ),
       'Stops from end to end': bothMeans('endToEndStops', 2),
-      'Stranded turns': bothMeans('strandedTurns', 1),
-      'Collisions at signals': bothMeans('signalCollisions', 1),
-      'Collisions elsewhere': bothMeans('otherCollisions', 1),
     }),
-    ...tabulateCorridorRisks(rows),
+    ...summariseCorridors(rows),
+    tabulateRisks(changes),
+    summariseRisks(changes),
   ].join('\n\n');
+};
+
+const formatAdvanceLoops: Format = (rows) => {
+  const changes = listChanges(rows, ADVANCE_LOOP_CORRIDORS);
+  const overZones = listChanges(rows, ADVANCE_LOOP_CORRIDORS, 'Adaptive');
+  return [
+    tabulate(changes, {
+      Corridor: ({ network }) => network.name,
+      'Delay against the existing timing': change('delayS'),
+      ...against(rows, { control: 'Adaptive' }, { 'Against the zones alone': change('delayS') }),
+      'Stops from end to end': bothMeans('endToEndStops', 2),
+      'Changes that catch a turn': bothMeans('caughtChanges', 1),
+      'In the dilemma zone (%)': bothMeans('dilemmaZonePercent', 1),
+    }),
+    `Against the existing timing, ${summariseDelays(changes)}\n` +
+      `Against the zones alone, ${summariseDelays(overZones)} ${describeJams(rows)}`,
+  ].join('\n\n');
+};
 
 const formatFailures: Format = (rows) =>
   `${tabulate(compareRows(rows, CORRIDORS), {
@@ -400,6 +372,7 @@ const formatSynchroRetiming: Format = (rows) =>
 /** In the order of measurement. */
 export const TABLE_FORMATS: Readonly<Record<TableName, Format>> = {
   corridors: formatCorridors,
+  'advance-loops': formatAdvanceLoops,
   failures: formatFailures,
   networks: formatNetworks,
   maps: formatMaps,

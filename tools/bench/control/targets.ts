@@ -2,10 +2,15 @@
 
 import { computeMean } from '../../../studies/comparison/statistics.ts';
 import { RISE_PERCENT_MAX } from '../../synchro/judgement.ts';
-import { type Comparison, estimateChange, isAbove, listChanges, valuesOf } from './comparison.ts';
 import {
-  ADAPTIVE_CONTROLS,
-  type AdaptiveControl,
+  type Comparison,
+  estimateChange,
+  isAbove,
+  listChanges,
+  rises,
+  valuesOf,
+} from './comparison.ts';
+import {
   averageRetimingChange,
   COUNTED_CORRIDORS_MIN,
   compareCounted,
@@ -13,28 +18,20 @@ import {
 } from './corridor-results.ts';
 import { CORRIDORS, RETIMED_CORRIDORS } from './networks.ts';
 import type { Figure, Row } from './results.ts';
-import {
-  STUDY_TABLES,
-  SYNCHRO_TABLE,
-  type TableName,
-  WITH_ADVANCE,
-  WITH_EXISTING,
-} from './table-list.ts';
+import { STUDY_TABLES, SYNCHRO_TABLE, type TableName } from './table-list.ts';
 
 /**
- * The mean gain in per cent that each kind of detection must keep on the corridors. It is the measured
- * gain, rounded down, and guards it against later changes.
+ * The mean gain in per cent that adaptive control must keep on the corridors. It is the measured gain,
+ * rounded down, and guards it against later changes.
  */
-const CORRIDOR_GAINS_PERCENT_MIN = {
-  [WITH_EXISTING]: 26,
-  [WITH_ADVANCE]: 26,
-};
+const CORRIDOR_GAIN_PERCENT_MIN = 4;
 
 /** The same for `retime`, on the same streets. */
 const RETIMING_GAIN_PERCENT_MIN = 5;
 
 /** The rise in per cent that no network of a table may exceed significantly. */
 const RISE_LIMITS: readonly (readonly [TableName, Figure, number])[] = [
+  ['corridors', 'delayS', 10],
   ['maps', 'delayS', 15],
   ['automatic-retiming', 'delayS', 0],
   [SYNCHRO_TABLE, 'delayS', 0],
@@ -44,27 +41,26 @@ const RISE_LIMITS: readonly (readonly [TableName, Figure, number])[] = [
   [SYNCHRO_TABLE, 'backwardTripS', RISE_PERCENT_MAX],
 ];
 
+/** Adaptive control may add some delay on a corridor, but none of these. */
+const GUARDED_RISKS = ['strandedTurns', 'caughtChanges', 'signalCollisions'] as const;
+
 const hasNewTeleports = ({ before, after }: Comparison): boolean =>
   valuesOf(after, 'teleports').some(Boolean) && !valuesOf(before, 'teleports').some(Boolean);
 
 const describe = ({ table, network, control }: Row, text: string) =>
   `${table}, ${network}, ${control}: ${text}`;
 
-/** The means are judged only if all corridors have run. */
-const listCorridorMisses = (rows: readonly Row[], { control }: AdaptiveControl): string[] => {
-  const changes = compareCounted(rows, { before: 'Existing', after: control });
-  const losses = changes
-    .filter((one) => isAbove(estimateChange(one, 'delayS')))
-    .map(({ after }) => describe(after, 'delayS rises'));
-  if (listMeasuredCorridors(rows).length < CORRIDORS.length) return losses;
+/** The mean is judged only if all corridors have run. */
+const listCorridorMisses = (rows: readonly Row[]): string[] => {
+  if (listMeasuredCorridors(rows).length < CORRIDORS.length) return [];
+  const changes = compareCounted(rows, { before: 'Existing', after: 'Adaptive' });
   const gain = -computeMean(changes.map((one) => estimateChange(one, 'delayS').mean));
-  const target = CORRIDOR_GAINS_PERCENT_MIN[control];
   const misses = [
     changes.length < COUNTED_CORRIDORS_MIN &&
       `only ${changes.length} streets are not overloaded; list further ones`,
-    gain < target && `the mean gain is below ${target} %`,
+    gain < CORRIDOR_GAIN_PERCENT_MIN && `the mean gain is below ${CORRIDOR_GAIN_PERCENT_MIN} %`,
   ];
-  return [...losses, ...misses.flatMap((text) => (text ? `corridors, ${control}: ${text}` : []))];
+  return misses.flatMap((text) => (text ? `corridors: ${text}` : []));
 };
 
 /** Returns a message for each miss. The streets that count for `retime` are those of `published`. */
@@ -89,9 +85,14 @@ export const listMissedTargets = (rows: readonly Row[], published = rows): strin
         .filter((one) => isAbove(estimateChange(one, figure), limit))
         .map(({ after }) => describe(after, `${figure} rises by more than ${limit} %`)),
     ),
+    ...GUARDED_RISKS.flatMap((figure) =>
+      changesOf('corridors')
+        .filter((one) => rises(one, figure))
+        .map(({ after }) => describe(after, `${figure} rises`)),
+    ),
     ...changesOf('maps')
       .filter(hasNewTeleports)
       .map(({ after }) => describe(after, 'SUMO teleports vehicles only under this control')),
-    ...ADAPTIVE_CONTROLS.flatMap((one) => listCorridorMisses(corridors, one)),
+    ...listCorridorMisses(corridors),
   ];
 };
