@@ -49,7 +49,9 @@ export const measureStudyTable = async (
   const requests = rows.flatMap((row) => seeds.map((seed) => ({ ...row, seed })));
   const runs = await runInParallel([...requests.entries()], jobs, ([index, request]) => {
     const { network, control, file, scenario, settings, seed } = request;
-    return memoise(JSON.stringify([build, scenario, settings, seed]), async () => {
+    // A street that `retime` keeps has the same scenario, and so shares the existing timing's runs.
+    const inputs = [build, scenario, { options: settings.options }, seed];
+    return memoise(JSON.stringify(inputs), async () => {
       const startedMs = performance.now();
       const options = { ...settings.options, seed };
       const run = await pool.perform({ file, ...settings, options });
