@@ -101,7 +101,7 @@ export const ESTIMATE_CORRIDORS = [
 export const PRETIMED_CORRIDORS = [
   defineCorridor('Elliot Road', [213, 215, 216, 219], EAST_WEST),
   defineCorridor('Broadway Road', [94, 96, 97], EAST_WEST),
-  defineCorridor('Warner Road', [229, 231, 232], { ...EAST_WEST, ...HELD_OUT }),
+  defineCorridor('Warner Road', [229, 231, 232], EAST_WEST),
 ];
 
 /**
