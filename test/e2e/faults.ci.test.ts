@@ -70,6 +70,9 @@ test('when the leader is killed, a new leader is elected, the plan is unchanged,
 test('when a minority of voters is killed simultaneously, the plan is unchanged and the restarted nodes catch up', async () => {
   const run = await startDistrict(sandbox, crossroads(5, discoveryPort(2)));
   const { nodes, start, leader, lamps } = run;
+  // On a busy host, three nodes bootstrap the cluster, and the others become voters later.
+  for (const node of nodes.values())
+    await node.fact('replica.configured', ({ voters, former }) => voters.length === 5 && !former);
   const victims = [leader, [...nodes.keys()].find((id) => id !== leader) ?? ''];
   const others = [...nodes].filter(([id]) => !victims.includes(id));
   const marks = new Map(others.map(([id, node]) => [id, node.lines.length]));
