@@ -22,10 +22,9 @@ import {
   pruneGreenTimes,
 } from '../intersection-model/green-times.ts';
 import { fitSequence } from '../intersection-model/sequence-horizon.ts';
-import type { Green } from '../intersection-model/stage-sequence.ts';
+import { endAllGreens, type Green } from '../intersection-model/stage-sequence.ts';
 import { computeClearedMs } from '../intersection-model/start-up.ts';
 import { type GroupTiming, timingTableOf } from '../intersection-model/timing-table.ts';
-import { ALL_RED, transition } from '../intersection-model/transition.ts';
 import { decideNext } from '../signal-control/plans/stage-choice.ts';
 import type { ControllerState } from '../signal-control/stages/splits.ts';
 import { cyclePositionOf } from '../signal-control/stages/stage-change.ts';
@@ -62,7 +61,7 @@ export const planBridge = (
   if (!recording || green.call !== undefined || (offsetMs === null && !isFree)) return undefined;
   const unsensed = withoutSensors(state, recording, at);
   const assess = (last: Green): Exit => {
-    const { times } = transition(intersection, last.times, ALL_RED, { atMs: last.untilMs });
+    const times = endAllGreens(intersection, last);
     const originMs = isFree ? alignCycle(intersection, recording, last, times) : -(offsetMs ?? 0);
     const costMs =
       computeCostMs(state, { ...recording.cycle, originMs }, { ...last, times }, at) ||
@@ -109,7 +108,7 @@ const withoutSensors = (
 /** Yields the greens after a sequence has ended in red. Each has the times of the earlier ones. */
 function* listBridgeGreens(state: ControllerState, green: Green): Generator<Green> {
   const { intersection } = state;
-  let { times } = transition(intersection, green.times, ALL_RED, { atMs: green.untilMs });
+  let times = endAllGreens(intersection, green);
   const endsMs = Object.values(times).flatMap((greens) => greens.at(-1)?.untilMs ?? []);
   let current = { ...green, times, untilMs: Math.max(green.untilMs, ...endsMs) };
   for (let k = 0; k < STAGES_MAX; k += 1) {

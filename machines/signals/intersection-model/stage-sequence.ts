@@ -16,6 +16,7 @@ import {
   lampIn,
   lastGreenOf,
   mapGreenTimes,
+  openGreenOf,
   withLast,
 } from './green-times.ts';
 import { buildTimelines } from './timelines.ts';
@@ -209,6 +210,21 @@ export const lastAmberEndMs = (intersection: Intersection, { times }: Green): nu
   );
 
 /**
+ * Returns the times with which a sequence ends if no further one follows. A step of a program can end
+ * before a minimum green does. All vehicles then keep their green for as long, because the one that
+ * ended first could trap a turn that shares its circular green.
+ */
+export const endAllGreens = (intersection: Intersection, green: Green): GreenTimes => {
+  const { times, untilMs, step } = green;
+  const minimumEndsMs = intersection.groups.flatMap(({ id, kind, minGreenS }) => {
+    const open = step !== undefined && kind !== 'pedestrian' && openGreenOf(times, id);
+    return open ? open.sinceMs + minGreenS * 1000 : [];
+  });
+  const atMs = Math.max(untilMs, ...minimumEndsMs);
+  return transition(intersection, times, ALL_RED, { atMs }).times;
+};
+
+/**
  * Builds a lamp sequence that completes the current green (if any), shows the next green, and ends
  * with all signal groups red.
  */
@@ -216,7 +232,7 @@ export const buildSequence = (
   intersection: Intersection,
   { current, next }: { current: Green | null; next: Green },
 ): Pick<ShowLampsRequest, 'timelines' | 'notAfterMs'> => {
-  const { times } = transition(intersection, next.times, ALL_RED, { atMs: next.untilMs });
+  const times = endAllGreens(intersection, next);
   const endsMs = Object.values(times).flatMap((greens) => greens.at(-1)?.untilMs ?? []);
   const timelines = buildTimelines(intersection, times, {
     fromMs: (current?.fromMs ?? Number.NEGATIVE_INFINITY) - HISTORY_MS,

@@ -16,28 +16,37 @@ const order = (bench: TestBench, lamps: 'amber' | 'dark') =>
     untilMs: bench.clock.now() + 60_000,
   });
 
-test.each<[string, (bench: TestBench) => unknown]>([
+const DISTURBANCES: [string, (bench: TestBench) => unknown][] = [
   ['a flash order', (bench) => order(bench, 'amber')],
   ['a dark order', (bench) => order(bench, 'dark')],
   ['a latch by a technician', ({ driver }) => driver.latchAfterGreens('road works')],
   ['a stop of the driver', ({ driver }) => driver.stop(() => {})],
   ['a crash of the node', (bench) => bench.crashNode()],
-])('opposite approaches end their greens together at %s', (_, disturb) => {
-  const [imported] = withDefaults(importNode(text, '7').district).intersections;
-  if (!imported) throw new Error('nothing was imported');
-  const bench = new TestBench({ ...imported, node: 'n1' }, () => 0);
-  const sides = imported.groups.map(({ id }) => id).filter((id) => /^[NS]-sr?l$/.test(id));
-  expect(sides).toHaveLength(2);
-  const isGreen = () => sides.every((id) => bench.driver.lamps()[id] === 'green');
-  bench.startNode();
-  bench.connect();
-  for (let ms = 0; ms < 200_000 && !isGreen(); ms += 500) bench.clock.run(ms);
-  const from = bench.changes.length;
-  disturb(bench);
-  bench.clock.run(bench.clock.now() + 60_000);
-  const [first, second] = sides.map(
-    (id) => bench.changes.slice(from).find(({ lamps }) => lamps[id] === 'amber')?.atMs,
-  );
-  expect(first).toBeDefined();
-  expect(first).toBe(second);
-});
+];
+
+test.each(
+  (['coordinated', 'fixed', 'actuated'] as const).flatMap((control) =>
+    DISTURBANCES.map(([name, disturb]) => [name, control, disturb] as const),
+  ),
+)(
+  'opposite approaches end their greens together at %s, under %s control',
+  (_, control, disturb) => {
+    const [imported] = withDefaults(importNode(text, '7').district).intersections;
+    if (!imported) throw new Error('nothing was imported');
+    const bench = new TestBench({ ...imported, node: 'n1', control }, () => 0);
+    const sides = imported.groups.map(({ id }) => id).filter((id) => /^[NS]-sr?l$/.test(id));
+    expect(sides).toHaveLength(2);
+    const isGreen = () => sides.every((id) => bench.driver.lamps()[id] === 'green');
+    bench.startNode();
+    bench.connect();
+    for (let ms = 0; ms < 200_000 && !isGreen(); ms += 500) bench.clock.run(ms);
+    const from = bench.changes.length;
+    disturb(bench);
+    bench.clock.run(bench.clock.now() + 60_000);
+    const [first, second] = sides.map(
+      (id) => bench.changes.slice(from).find(({ lamps }) => lamps[id] === 'amber')?.atMs,
+    );
+    expect(first).toBeDefined();
+    expect(first).toBe(second);
+  },
+);
