@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { afterEach, expect, test } from 'vitest';
 
-const host = new URL('../../dist/runtime/io/live-output.js', import.meta.url).href;
+const host = new URL('../../runtime/io/live-output.ts', import.meta.url).href;
 
 /**
  * A program that prints 40 MB, as much as 100 busy nodes produce in minutes, and reports the

@@ -4,15 +4,17 @@
  *
  * @module-tag linux
  */
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { PROGRAM } from '../program.ts';
 import { NamedPipe } from './named-pipe.ts';
 import { quickDistrictFile, temporaryFolder } from './quick-district.ts';
-import { childrenOf, crashAfter, program, SOON, send, startLamps } from './start-lamps.ts';
+import { childrenOf, crashAfter, SOON, send, startLamps } from './start-lamps.ts';
 
 /** More lines than the pipe and all intermediate sockets can buffer. */
 const MANY = 4_000;
@@ -93,7 +95,7 @@ test.each([
 
 /** Returns the source of a custom lamp driver that uses the library. */
 const customDriverSource = (folder: string) => `
-  import { printLine, readDistrict, runLamps } from '${new URL('../../dist/library/greenwave.js', import.meta.url)}';
+  import { printLine, readDistrict, runLamps } from '${new URL('../../library/greenwave.ts', import.meta.url)}';
   const district = readDistrict('${quickDistrictFile(folder)}');
   const lamps = await runLamps({
     district,
@@ -128,7 +130,7 @@ test('a node keeps running while its output is not read', async () => {
   const lamps = createServer().listen(join(home, 's'));
   onTestFinished(() => void lamps.close());
   const args = ['node', quickDistrictFile(home), 'n1', '--lamps', join(home, 's'), '--json'];
-  const node = spawn(process.execPath, [program, ...args], { stdio: ['ignore', pipe.fd, pipe.fd] });
+  const node = spawn(process.execPath, [PROGRAM, ...args], { stdio: ['ignore', pipe.fd, pipe.fd] });
   onTestFinished(() => void node.kill('SIGKILL'));
   const exit = once(node, 'exit');
   const [client] = await once(lamps, 'connection');

@@ -1,16 +1,14 @@
-/** Runs `greenwave lamps` from the built package as a child process, for process-level tests. */
+/** Runs `greenwave lamps` as a child process, for process-level tests. */
 
 import { type ChildProcess, type StdioOptions, spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { fileURLToPath } from 'node:url';
 import { onTestFinished, vi } from 'vitest';
 import { connectLocal } from '../../cabinet/host/local-socket.ts';
+import { PROGRAM } from '../program.ts';
 import { waitForExit } from '../wait-for-exit.ts';
 import { quickDistrictFile, temporaryFolder } from './quick-district.ts';
-
-export const program = fileURLToPath(new URL('../../dist/bin/greenwave.js', import.meta.url));
 
 /**
  * Returns Node.js flags that make the lamp driver crash one second after it outputs the text `at`.
@@ -46,7 +44,7 @@ export const startLamps = ({
     process.execPath,
     [
       ...flags,
-      program,
+      PROGRAM,
       'lamps',
       quickDistrictFile(home),
       'crossing',

@@ -104,7 +104,7 @@ test.for([
     chownSync(at('old'), uid, gid);
     chmodSync(at('old'), mode);
     chmodSync(sandbox.folder, 0o755);
-    const module = pathToFileURL(join(ROOT, 'dist/runtime/files/output-file.js'));
+    const module = pathToFileURL(join(ROOT, 'runtime/files/output-file.ts'));
     const script = `const { writeOutputFile } = await import('${module}');
       process.setgroups([${groups}]); process.setgid(${user}); process.setuid(${user});
       writeOutputFile(process.argv[1], 'later');`;

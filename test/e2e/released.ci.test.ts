@@ -2,12 +2,14 @@
  * Checks that a program of the previous release, and the stores and event logs of earlier releases,
  * work with the built package.
  */
+
 import { execFile } from 'node:child_process';
 import { copyFileSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { PREVIOUS_RELEASE } from '../../tools/releases/previous-release.ts';
+import { PROGRAM } from '../program.ts';
 import { releasedFile, unpackKeys } from '../released/releases.ts';
 import { ROOT } from '../source-text.ts';
 import { discoveryPort, Sandbox } from './processes.ts';
@@ -71,7 +73,7 @@ describe('earlier releases', () => {
   test('an event log from 29cc434 is printed exactly as that release printed it', async () => {
     unpackStores(sandbox, '29cc434');
     const output = await runNode(
-      join(ROOT, 'dist/bin/greenwave.js'),
+      PROGRAM,
       'event-log',
       'a3',
       releasedFile('29cc434', 'arterial.json'),

@@ -1,4 +1,5 @@
 /** `drive` and `bench-traffic` write reports from real SUMO runs, which a browser shows offline. */
+
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -6,8 +7,8 @@ import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { CHROMIUM_MISSING, findChromium, launchBrowser } from '../../tools/bench/browser.ts';
+import { PROGRAM } from '../program.ts';
 import { warnIfSumoMissing } from '../simulation/traffic/small-town.ts';
-import { ROOT } from '../source-text.ts';
 import { canRun, FROM_WEST, makeCrossroads } from '../studies/drive/summary/crossroads.ts';
 
 warnIfSumoMissing('reports of traffic studies');
@@ -16,11 +17,7 @@ const prepare = (additional = '') => {
   const routes = `<flow id="w" ${FROM_WEST} begin="0" end="100" period="8"/>`;
   const cwd = dirname(makeCrossroads({ routes, additional, options: { end: 100 } }));
   const run = (line: string) =>
-    promisify(execFile)(
-      process.execPath,
-      [join(ROOT, 'dist/bin/greenwave.js'), ...line.split(' ')],
-      { cwd },
-    );
+    promisify(execFile)(process.execPath, [PROGRAM, ...line.split(' ')], { cwd });
   return { run, report: join(cwd, 'r.html') };
 };
 

@@ -22,7 +22,7 @@ import { listDependencies } from '../build/source-imports.ts';
 
 const TEST_FOLDER = 'test/generated';
 const DOMAINS_FILE = 'xstate-tools/test-generator/event-domains/event-domains.ts';
-const CACHE_FOLDER = 'dist/tools/generate/cache';
+const CACHE_FOLDER = 'node_modules/.cache/greenwave/generated-tests';
 
 /** These files and their imports can affect the tests of every machine. */
 const SHARED_INPUTS = [

@@ -1,4 +1,5 @@
 /** Runs the commands of docs/start/first-crossing.md in one shell, with files in place of the pins. */
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -7,6 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { temporaryFolder } from '../../cabinet/quick-district.ts';
 import { blocksOf } from '../../docs/blocks.ts';
+import { PROGRAM } from '../../program.ts';
 import { ROOT } from '../../source-text.ts';
 import { discoveryPort } from '../processes.ts';
 
@@ -17,7 +19,7 @@ const WAIT = { timeout: 45_000, interval: 50 };
 const startShell = (folder: string) => {
   const bin = join(folder, 'bin');
   mkdirSync(bin);
-  const program = `exec '${process.execPath}' '${join(ROOT, 'dist/bin/greenwave.js')}' "$@"`;
+  const program = `exec '${process.execPath}' '${PROGRAM}' "$@"`;
   writeFileSync(join(bin, 'greenwave'), `#!/bin/sh\n${program}\n`, { mode: 0o755 });
   // The test must not change the users or the services of this host.
   for (const name of ['useradd', 'chown', 'systemctl'])

@@ -1,4 +1,5 @@
 /** `driveScenario` validates its options, and gives the same results as `greenwave drive`. */
+
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -11,8 +12,8 @@ import {
   OperatorError,
 } from '../../../library/sumo.ts';
 import { makeSquare } from '../../formats/sumo/square-network.ts';
+import { PROGRAM } from '../../program.ts';
 import { isInstalled, warnIfSumoMissing } from '../../simulation/traffic/small-town.ts';
-import { ROOT } from '../../source-text.ts';
 
 warnIfSumoMissing('the comparison of driveScenario with greenwave drive');
 const canRun = isInstalled && hasSumo('netgenerate', process.env);
@@ -34,7 +35,7 @@ describe.skipIf(!canRun)('with SUMO', () => {
   const file = canRun ? makeSquare() : '';
 
   test('the default options give the same statistics as the command', async () => {
-    const command = [join(ROOT, 'dist/bin/greenwave.js'), 'drive', file, '--until', '90', '--json'];
+    const command = [PROGRAM, 'drive', file, '--until', '90', '--json'];
     const { stdout } = await promisify(execFile)(process.execPath, command);
     const printed = JSON.parse(stdout);
     const progress: DriveProgress[] = [];

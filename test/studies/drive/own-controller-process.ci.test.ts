@@ -1,4 +1,5 @@
 /** Own controllers drive SUMO through real nodes, which keep the timing rules and fall back. */
+
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
@@ -7,6 +8,7 @@ import { describe, expect, test } from 'vitest';
 import { hasSumo } from '../../../formats/sumo/io/executables.ts';
 import { type CreateController, type DriveOptions, driveScenario } from '../../../library/sumo.ts';
 import { makeSquare } from '../../formats/sumo/square-network.ts';
+import { PROGRAM } from '../../program.ts';
 import { isInstalled, warnIfSumoMissing } from '../../simulation/traffic/small-town.ts';
 import { ROOT } from '../../source-text.ts';
 
@@ -95,7 +97,7 @@ describe.skipIf(!canRun)('with SUMO', () => {
     const pidFile = `${file}.pid`;
     // The controller shares the command's standard error, which therefore closes after both end.
     const controller = `trap '' TERM HUP PIPE; echo $PPID > '${pidFile}'; echo started >&2; sleep 600`;
-    const args = [join(ROOT, 'dist/bin/greenwave.js'), 'drive', file, '--controller', controller];
+    const args = [PROGRAM, 'drive', file, '--controller', controller];
     const command = spawn(process.execPath, args, { stdio: ['ignore', 'ignore', 'pipe'] });
     const closed = once(command, 'close');
     await new Promise((resolve) =>

@@ -1,4 +1,5 @@
 /** Runs `--trust-geometry` in SUMO, on two junctions that share one traffic light. */
+
 import { execFile, execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -8,9 +9,9 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { findSumo } from '../../../../formats/sumo/io/executables.ts';
 import { drive } from '../../../../studies/drive/drive-run.ts';
 import { prepareDrive } from '../../../../studies/drive/drive-setup.ts';
+import { PROGRAM } from '../../../program.ts';
 import { removeFolder } from '../../../remove-folder.ts';
 import { warnIfSumoMissing } from '../../../simulation/traffic/small-town.ts';
-import { ROOT } from '../../../source-text.ts';
 import { canRun, formatConfiguration } from '../../../studies/drive/summary/crossroads.ts';
 
 warnIfSumoMissing('--trust-geometry in SUMO');
@@ -71,7 +72,7 @@ describe.skipIf(!canRun)('--trust-geometry', () => {
   ])('is named in the report of a study with %j', async (flags, note) => {
     const cwd = makeScenario();
     const line = 'drive town.sumocfg --until 20 --seeds 1..1 --jobs 1 --report r.html';
-    const args = [join(ROOT, 'dist/bin/greenwave.js'), ...line.split(' '), ...flags];
+    const args = [PROGRAM, ...line.split(' '), ...flags];
     const { stderr } = await promisify(execFile)(process.execPath, args, { cwd });
     expect(readFileSync(join(cwd, 'r.html'), 'utf8')).toMatch(note);
     expect(stderr).toMatch(/warning: joinedS_A0_B0: .*--trust-geometry/);
@@ -80,11 +81,7 @@ describe.skipIf(!canRun)('--trust-geometry', () => {
   test('the report on an imported file names its review mark and its priority', async () => {
     const cwd = makeScenario();
     const run = (line: string) =>
-      promisify(execFile)(
-        process.execPath,
-        [join(ROOT, 'dist/bin/greenwave.js'), ...line.split(' ')],
-        { cwd },
-      );
+      promisify(execFile)(process.execPath, [PROGRAM, ...line.split(' ')], { cwd });
     const district = JSON.parse((await run('import town.sumocfg --trust-geometry')).stdout);
     district.intersections[0].pedestrianPriority = true;
     writeFileSync(join(cwd, 'town.json'), JSON.stringify(district));
