@@ -10,7 +10,7 @@ import { writeCityConfig } from '../../gateways/city/setup/config-folder.ts';
 import { type CityPlan, listHubOptions } from '../../gateways/city/setup/server-config.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import type { ForceOption } from '../../runtime/files/protected-files.ts';
+import type { ForceOption } from '../../runtime/files/output-file.ts';
 import { isLoopbackAddress } from '../../transport/host-addresses.ts';
 import { DocumentedCommand, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
 import { forceOption } from '../options/force-option.ts';
@@ -56,7 +56,7 @@ export const cityConfigCommand: DocumentedCommand = new DocumentedCommand('city-
   .argument('<districts...>', 'the district files of the whole city')
   .requiredOption('--hub <host>', 'name or address at which the districts reach the hub', parseHost)
   .requiredOption('-o, --output <folder>', 'output directory; existing passwords in it are kept')
-  .addOption(forceOption('a configuration file'))
+  .addOption(forceOption())
   .option('--tls-cert <path>', 'enable TLS with this certificate on the hub', parseServerPath)
   .option('--tls-key <path>', 'private key of that certificate on the hub', parseServerPath)
   .option(

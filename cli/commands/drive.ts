@@ -43,6 +43,7 @@ import {
   trustGeometryOption,
 } from '../options/district-options.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
+import { forceOption } from '../options/force-option.ts';
 import {
   integerInRange,
   jobsOption,
@@ -80,6 +81,7 @@ interface Options extends Omit<DriveSettings, 'detection'> {
   readonly cut: readonly string[];
   readonly svg?: string;
   readonly eventLog?: string;
+  readonly force?: true;
   readonly corridor?: readonly string[];
   readonly span?: TimeRange;
   readonly gui?: true;
@@ -200,6 +202,7 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
     '--event-log <folder>',
     'write event logs and their detector configuration for greenwave measures (see --detection loops)',
   )
+  .addOption(forceOption())
   .option('--gui', 'show the simulation in sumo-gui')
   .option('--journal', 'print the journal as JSON lines, before the summary')
   .option('--json', 'print the summary as a final JSON line')
@@ -392,6 +395,7 @@ const toRunOptions = (options: Options) => ({
 
 const toOutputOptions = (options: Options): DriveOptions => ({
   eventLogDirectory: options.eventLog,
+  force: options.force,
   onControllerNotice: (message) => printError(`warning: ${message}`),
   onJournalLine: options.journal && createJsonPrinter(),
   onProgress: createProgressPrinter(),

@@ -16,12 +16,14 @@ import { type CabinetLog, openCabinetLog } from '../../gateways/event-recorder/r
 import { serveEventLog } from '../../gateways/event-recorder/serve-event-log.ts';
 import { selectIntersections } from '../../runtime/files/intersection-selection.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
+import type { ForceOption } from '../../runtime/files/output-file.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import { onStopSignal } from '../../runtime/io/process-io.ts';
 import { ClusterCommand, nameDistrictSource } from '../options/cluster-command.ts';
+import { forceOption } from '../options/force-option.ts';
 import { eventLogOption, integerInRange } from '../options/options.ts';
 
-interface Options {
+interface Options extends ForceOption {
   readonly since?: number;
   readonly dat?: string;
   readonly detectors?: true;
@@ -49,6 +51,7 @@ export const eventLogCommand: ClusterCommand = new ClusterCommand('event-log', {
   .addOption(
     new Option('--dat <folder>', 'write hourly files in the format of Econolite controllers'),
   )
+  .addOption(forceOption())
   .addOption(
     new Option(
       '--detectors',
@@ -109,7 +112,8 @@ export const eventLogCommand: ClusterCommand = new ClusterCommand('event-log', {
       return;
     }
     const since = options.since ?? Number.NEGATIVE_INFINITY;
-    if (options.dat !== undefined) await writeEconolite(log, { folder: options.dat, since });
+    const { dat: output, force } = options;
+    if (output !== undefined) await writeEconolite(log, { folder: output, since, force });
     else await printCsv(log, since);
   });
 

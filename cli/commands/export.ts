@@ -9,16 +9,16 @@ import type { Warning } from '../../formats/import/imported-district.ts';
 import { exportSumo } from '../../formats/sumo/export/export-sumo.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
-import { withWriteErrors } from '../../runtime/files/district-writer.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { writeOutputFile } from '../../runtime/files/output-file.ts';
-import { assertWritableFile } from '../../runtime/files/system-errors.ts';
+import { type ForceOption, writeOutputFiles } from '../../runtime/files/output-file.ts';
+import { assertWritableFile, withWriteErrors } from '../../runtime/files/system-errors.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
+import { forceOption } from '../options/force-option.ts';
 import { isLargeInput } from '../output/large-input.ts';
 
-interface ExportArguments {
+interface ExportArguments extends ForceOption {
   readonly output: string;
   readonly sumo?: string;
   readonly nema?: string;
@@ -63,6 +63,7 @@ export const exportCommand: DocumentedCommand = new DocumentedCommand('export')
       'greenwave status --json; use - for standard input',
   )
   .addOption(new Option('-o, --output <file>', 'output file').default('-', 'standard output'))
+  .addOption(forceOption())
   .option('--json', 'print the summary as JSON')
   .document({
     notes: ['The summary and all warnings are written to standard error.'],
@@ -76,8 +77,8 @@ greenwave export town.json --sumo town.net.xml -o programs.add.xml`,
       {
         does: 'Export actuated SUMO programs that match the controllers in a Synchro file',
         run: `greenwave import examples/two-signals/UTDF.csv -o street.json
-greenwave scenario examples/two-signals/UTDF.csv -o street
-greenwave export street.json --sumo street/corridor.net.xml --nema examples/two-signals/UTDF.csv -o nema.add.xml`,
+greenwave scenario examples/two-signals/UTDF.csv -o actuated
+greenwave export street.json --sumo actuated/corridor.net.xml --nema examples/two-signals/UTDF.csv -o nema.add.xml`,
         prints: `…
 UTDF: 2 programs, 0 warnings, written to nema.add.xml`,
         needs: 'SUMO',
@@ -88,10 +89,10 @@ UTDF: 2 programs, 0 warnings, written to nema.add.xml`,
         prints: 'arterial: 16 features, 0 warnings, written to map.geojson',
       },
       {
-        does: 'Export a map with the current signal states',
+        does: 'Export a map with the current signal states, replacing the previous one',
         run: `greenwave status --json > now.json
-greenwave export districts/arterial.json --geojson --origin 50.11,8.68 --status now.json -o map.geojson`,
-        prints: 'arterial: 16 features, 0 warnings, written to map.geojson',
+greenwave export districts/arterial.json --geojson --origin 50.11,8.68 --status now.json -o now.geojson --force`,
+        prints: 'arterial: 16 features, 0 warnings, written to now.geojson',
       },
     ],
     exits: { 0: 'the file was written' },
@@ -110,7 +111,7 @@ greenwave export districts/arterial.json --geojson --origin 50.11,8.68 --status 
       printError(`reading ${options.sumo}, and exporting the programs …`);
     const { text, count, noun, warnings } = await exportDistrict(district, options);
     if (usesStdout) process.stdout.write(text);
-    else writeOutputFile(output, text);
+    else writeOutputFiles([{ path: output, contents: text }], options);
     const { name } = district;
     if (json) process.stdout.write(`${JSON.stringify({ name, [`${noun}s`]: count, warnings })}\n`);
     else {

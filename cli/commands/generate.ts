@@ -84,7 +84,7 @@ export const generateCommand: DocumentedCommand = new DocumentedCommand('generat
     });
     for (const note of notes) printError(note);
     if (!coverage && check) assertUpToDate(files, 'run this command without --check');
-    const written = isDryRun ? [] : writeFiles(files);
+    const written = isDryRun ? [] : writeFiles(files, { kind: 'generated test' });
     const print = createPrinter();
     if (options.json) for (const line of toCoverageLines(suites)) print(JSON.stringify(line));
     else if (suites.length > 0) print(formatCoverageTable(suites));

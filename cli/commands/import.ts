@@ -30,15 +30,11 @@ import {
 } from '../../protocol/district/district.ts';
 import { parseDuration } from '../../protocol/time-span.ts';
 import { formatDistrict, formatDistrictChunks } from '../../runtime/files/district-text.ts';
-import {
-  relativeSchemaPath,
-  toDistrictOutput,
-  withWriteErrors,
-} from '../../runtime/files/district-writer.ts';
+import { relativeSchemaPath, toDistrictOutput } from '../../runtime/files/district-writer.ts';
 import { parseBytes } from '../../runtime/files/json-text.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { type ForceOption, writeProtectedFiles } from '../../runtime/files/protected-files.ts';
-import { assertWritableFile } from '../../runtime/files/system-errors.ts';
+import { type ForceOption, writeOutputFiles } from '../../runtime/files/output-file.ts';
+import { assertWritableFile, withWriteErrors } from '../../runtime/files/system-errors.ts';
 import { formatLocalCommand } from '../../runtime/io/local-command.ts';
 import type { NumberRange } from '../../runtime/option-checks.ts';
 import {
@@ -90,7 +86,7 @@ export const importCommand: DocumentedCommand = new DocumentedCommand('import')
       'standard output',
     ),
   )
-  .addOption(forceOption('a district file'))
+  .addOption(forceOption())
   .option('--name <name>', 'name of the district (default: the input file name)')
   .option('--amber <seconds>', 'amber time for vehicle signals (default: from the network)')
   .option('--red-clearance <seconds>', 'red clearance time (default: from the network)')
@@ -175,7 +171,7 @@ export const runImport = async (
   const $schema = output === '-' ? SCHEMA_URL : relativeSchemaPath(output);
   const district = needsSplit ? result.district : { $schema, ...result.district };
   if (output === '-') for (const chunk of formatDistrictChunks(district)) writer.writeResult(chunk);
-  else writeProtectedFiles([toDistrictOutput(output, district)], options);
+  else writeOutputFiles([toDistrictOutput(output, district)], options);
   const list = (problems: readonly Problem[]) =>
     parseBytes(output, Buffer.from(formatDistrict(district)), 'district').list(problems);
   const timingWarnings = listTimingWarnings(result.district, { detail: options.timingWarnings });

@@ -6,11 +6,11 @@ import { Option } from 'commander';
 import type { Description } from '../../formats/intersection-design/description.ts';
 import { designIntersection, type Names } from '../../formats/intersection-design/design.ts';
 import { LAYOUTS } from '../../formats/intersection-design/site.ts';
-import { relativeSchemaPath, withWriteErrors } from '../../runtime/files/district-writer.ts';
+import { relativeSchemaPath } from '../../runtime/files/district-writer.ts';
 import { parseBytes } from '../../runtime/files/json-text.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { type ForceOption, writeProtectedFiles } from '../../runtime/files/protected-files.ts';
-import { assertWritableFile } from '../../runtime/files/system-errors.ts';
+import { type ForceOption, writeOutputFiles } from '../../runtime/files/output-file.ts';
+import { assertWritableFile, withWriteErrors } from '../../runtime/files/system-errors.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { forceOption } from '../options/force-option.ts';
 import { formatDesign, summariseDesign } from '../output/design-text.ts';
@@ -51,7 +51,7 @@ export const newCommand: DocumentedCommand = new DocumentedCommand('new')
       'standard output',
     ),
   )
-  .addOption(forceOption('a district file'))
+  .addOption(forceOption())
   .option('--json', 'print the summary as JSON')
   .document({
     notes: [
@@ -101,7 +101,7 @@ export const runNew = (options: NewArguments, writer: OutputWriter = stdioWriter
   if (output === '-') writer.writeResult(design.text);
   else {
     withWriteErrors(output, () => assertWritableFile(output));
-    writeProtectedFiles([[output, design.text]], options);
+    writeOutputFiles([{ path: output, contents: design.text }], options);
   }
   const { list } = parseBytes(output, Buffer.from(design.text), 'district');
   for (const line of formatTimingWarnings(design.district, { detail: 'all', list })) {

@@ -23,7 +23,7 @@ import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { relativeSchemaPath, toDistrictOutput } from '../../runtime/files/district-writer.ts';
 import { selectIntersections } from '../../runtime/files/intersection-selection.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { writeProtectedFiles } from '../../runtime/files/protected-files.ts';
+import { writeOutputFiles } from '../../runtime/files/output-file.ts';
 import { readStartUpDistrict } from '../../runtime/files/start-up-district.ts';
 import type { RunNodeOptions } from '../../runtime/host/run-node-options.ts';
 import { createLivePrinter, liveJsonPrinter, printError } from '../../runtime/io/live-output.ts';
@@ -83,7 +83,7 @@ export const ntcipCommand: DocumentedCommand = new DocumentedCommand('ntcip')
       'write the controller’s timing and rings to a district file, and exit',
     ).conflicts(['steer', 'pagePort', 'metricsPort']),
   )
-  .addOption(forceOption('a district file'))
+  .addOption(forceOption())
   .addOptions(snmpOptions())
   .addOption(eventLogOption())
   .option(
@@ -259,7 +259,7 @@ const writeTiming = (path: string, configuration: Configuration, options: Option
     throw new OperatorError(`the timing does not fit a district file:\n  ${errors.join('\n  ')}`);
   }
   const output = toDistrictOutput(path, { $schema: relativeSchemaPath(path), ...file });
-  writeProtectedFiles([output], options);
+  writeOutputFiles([output], options);
   const { rings, overlaps, detectors } = configuration;
   const counts = { overlaps: overlaps.length, detectors: detectors.length };
   if (options.json)

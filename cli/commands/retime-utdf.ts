@@ -17,22 +17,21 @@ import { SynchroError } from '../../formats/synchro/utdf/tables.ts';
 import { encodeLike } from '../../formats/synchro/utdf/utdf-encoding.ts';
 import { writeVolumes } from '../../formats/synchro/volume-writer.ts';
 import type { DistrictFile } from '../../protocol/district/district.ts';
-import {
-  relativeSchemaPath,
-  toDistrictOutput,
-  withWriteErrors,
-} from '../../runtime/files/district-writer.ts';
+import { relativeSchemaPath, toDistrictOutput } from '../../runtime/files/district-writer.ts';
 import { identifyFile } from '../../runtime/files/file-identity.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { writeOutputFile } from '../../runtime/files/output-file.ts';
 import {
   assertReplaceable,
   type ForceOption,
   isReplaceable,
   type OutputFile,
-  writeProtectedFiles,
-} from '../../runtime/files/protected-files.ts';
-import { assertWritableFile, makeWritableFolder } from '../../runtime/files/system-errors.ts';
+  writeOutputFiles,
+} from '../../runtime/files/output-file.ts';
+import {
+  assertWritableFile,
+  makeWritableFolder,
+  withWriteErrors,
+} from '../../runtime/files/system-errors.ts';
 import type { CycleRange } from '../../studies/retime-sumo/timing.ts';
 import { buildAnalysisSheet } from '../../studies/retime-synchro/output/analysis-sheet.ts';
 import { renderUtdfReport } from '../../studies/retime-synchro/output/report.ts';
@@ -97,23 +96,30 @@ export const runUtdfRetiming = async (
       ),
     );
     const utdf = writeCounts ? writeVolumes(retiming.text, input.tables) : retiming.text;
-    const timingFiles: OutputFile[] = [
-      [files.utdf, await encodeLike(file, utdf)],
+    const summary = summariseUtdfRetiming(retiming);
+    const outputs: OutputFile[] = [
+      { path: files.utdf, contents: await encodeLike(file, utdf) },
       toRetimedDistrict(files.district, retiming.district),
+      { path: files.analysis, contents: formatSheet(buildAnalysisSheet(summary)) },
     ];
-    return { retiming, timingFiles, summary: summariseUtdfRetiming(retiming) };
+    const buildSheet = (objection?: string): OutputFile => ({
+      path: files.sheet,
+      contents: formatSheet(buildControllerSheet(summary, objection)),
+    });
+    return { retiming, summary, outputs, buildSheet };
   };
   const proposed = await prepareResult({ isRejected: false });
   const isForced = proposed.summary.signals.some(({ forcedBy }) => forcedBy.length > 0);
   // A timing that a requirement forces is written even if it adds delay.
   const fallback =
     options.verify && !isForced ? await prepareResult({ isRejected: true }) : proposed;
-  // The verification takes minutes, so it starts only if one of its two results can be written.
-  if (options.verify && !isReplaceable(fallback.timingFiles, options))
-    assertReplaceable(proposed.timingFiles, options);
+  // The verification takes minutes, so it starts only if one of its two results can be written. The
+  // sheet of the fallback is not known yet, because it may quote the verification.
+  if (options.verify && !isReplaceable(fallback.outputs, options))
+    assertReplaceable([...proposed.outputs, proposed.buildSheet()], options);
   const timings = { before: input.tables, after: proposed.retiming.tables, ids: input.ids };
   const verification = options.verify && (await verify(file, timings, { ...options, signal }));
-  const { retiming, timingFiles, summary } =
+  const { retiming, summary, outputs, buildSheet } =
     verification && findsLoss(verification) ? fallback : proposed;
   const findings = verification ? describeVerification(verification, { isForced }) : [];
   const objection = verification?.verdict === 'worse' ? findings[0] : undefined;
@@ -121,23 +127,18 @@ export const runUtdfRetiming = async (
   const title =
     options.title ??
     `${options.analyseOnly ? 'Analysis' : 'Retiming'} of ${options.street?.join(', ') ?? basename(file)}`;
-  const contents = [
-    [files.sheet, formatSheet(buildControllerSheet(summary, objection))],
-    [files.analysis, formatSheet(buildAnalysisSheet(summary))],
-    [
-      files.report,
-      renderUtdfReport(retiming, {
-        title,
-        author: options.author,
-        findings,
-        verification,
-        fileVolumes,
-        command: listArguments(file, options),
-      }),
-    ],
-  ] as const;
-  writeProtectedFiles(timingFiles, options);
-  for (const [path, content] of contents) writeOutputFile(path, content);
+  const report = renderUtdfReport(retiming, {
+    title,
+    author: options.author,
+    findings,
+    verification,
+    fileVolumes,
+    command: listArguments(file, options),
+  });
+  writeOutputFiles(
+    [...outputs, buildSheet(objection), { path: files.report, contents: report, kind: 'report' }],
+    options,
+  );
   const text = options.json
     ? JSON.stringify({ ...summary, verification, files, fileVolumes }, roundNumber)
     : [

@@ -13,16 +13,22 @@ import { readScenario, type SumoScenario } from '../../formats/sumo/scenario.ts'
 import { isUtdfFile } from '../../formats/synchro/import/import-synchro.ts';
 import { DEFAULT_MAX_WAIT_S } from '../../protocol/district/signal-rules.ts';
 import { parseDuration } from '../../protocol/time-span.ts';
-import { withWriteErrors } from '../../runtime/files/district-writer.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { writeOutputFile } from '../../runtime/files/output-file.ts';
-import { assertReplaceable, writeProtectedFiles } from '../../runtime/files/protected-files.ts';
-import { assertWritableFile, makeWritableFolder } from '../../runtime/files/system-errors.ts';
+import {
+  assertReplaceable,
+  type OutputFile,
+  writeOutputFiles,
+} from '../../runtime/files/output-file.ts';
+import {
+  assertWritableFile,
+  makeWritableFolder,
+  withWriteErrors,
+} from '../../runtime/files/system-errors.ts';
 import { quoteForShell } from '../../runtime/io/child-processes.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import { STOP_SIGNALS } from '../../runtime/io/stop-signals.ts';
 import { DRIVE_DEFAULTS } from '../../studies/drive/drive-options.ts';
-import { writeReport } from '../../studies/report/report.ts';
+import { toReportOutput } from '../../studies/report/report.ts';
 import { buildRetimingStudy, DIAGRAM_RUNS } from '../../studies/report/retime-report.ts';
 import { DEFAULT_CYCLES, type RetimeProgress, retime } from '../../studies/retime-sumo/retime.ts';
 import type { CycleRange } from '../../studies/retime-sumo/timing.ts';
@@ -102,7 +108,7 @@ export const retimeCommand: DocumentedCommand = new DocumentedCommand('retime')
     'Synchro file (UTDF.csv) or SUMO scenario (SCENARIO.sumocfg) with the existing timing and demand',
   )
   .option('-o, --output <folder>', 'directory for the results (default: SCENARIO-retimed)')
-  .addOption(forceOption('a district.json or UTDF.csv'))
+  .addOption(forceOption())
   .option(
     '--budget <seconds>',
     `time limit, including the judging (default: ${BUDGET_S}, or none with --runs)`,
@@ -189,7 +195,7 @@ export const retimeCommand: DocumentedCommand = new DocumentedCommand('retime')
         'and the options for counts, coordination, progression, phase order and verification apply only here.',
       'For a SUMO scenario, the directory gets district.json, programs.add.xml and timing-sheet.csv. ' +
         '--budget, --runs, --until, --teleport and --scenario-root apply only here. Without --runs, the result depends ' +
-        'on the speed of the computer, so an existing district.json is refused before the search.',
+        'on the speed of the computer, so existing results are refused before the search.',
     ],
     examples: [
       {
@@ -284,8 +290,12 @@ const run = async (file: string, options: Options, signal: AbortSignal): Promise
   );
   const files = prepareFiles(output, scenario);
   if (report !== undefined) withWriteErrors(report, () => assertWritableFile(report));
-  // Only a search with a number of runs is repeatable, and can be expected to give the same file.
-  if (runs === undefined) assertReplaceable([[files.district, undefined]], options);
+  // Only a search with a number of runs is repeatable, and can be expected to give the same files.
+  if (runs === undefined)
+    assertReplaceable(
+      Object.values(files).map((path) => ({ path })),
+      options,
+    );
   const deadlineMs = budgetS && budgetS * 1000 - WRITING_MS;
   let stopProgress = () => {};
   const retiming = await retime(scenario, {
@@ -305,8 +315,12 @@ const run = async (file: string, options: Options, signal: AbortSignal): Promise
       }));
     },
   }).finally(() => stopProgress());
-  const district = toRetimedDistrict(files.district, retiming.district);
-  assertReplaceable([district], options);
+  const outputs: OutputFile[] = [
+    toRetimedDistrict(files.district, retiming.district),
+    { path: files.programs, contents: retiming.programs },
+    { path: files.sheet, contents: formatTimingSheet(buildTimingSheet(retiming.lights)) },
+  ];
+  assertReplaceable(outputs, options);
   const command = listArguments(file, { ...options, runs: retiming.searchRuns || SUGGESTED_RUNS });
   const hasReport = report !== undefined && retiming.existingRuns.length > 0;
   if (hasReport) {
@@ -318,16 +332,16 @@ const run = async (file: string, options: Options, signal: AbortSignal): Promise
       signal: timeout ? AbortSignal.any([signal, timeout]) : signal,
     });
     signal.throwIfAborted();
-    await writeReport(report, { title: `Retiming of ${study.name}`, command, studies: [study] });
+    outputs.push(
+      toReportOutput(report, { title: `Retiming of ${study.name}`, command, studies: [study] }),
+    );
   }
-  writeProtectedFiles([district], options);
-  writeOutputFile(files.programs, retiming.programs);
-  writeOutputFile(files.sheet, formatTimingSheet(buildTimingSheet(retiming.lights)));
+  writeOutputFiles(outputs, options);
   const summary = summariseRetiming(retiming, {
     scenario: file,
     seeds,
     files: { ...files, ...(hasReport && { report }) },
-    // Without a time limit, the result will differ from the district file of this run.
+    // Without a time limit, the result will differ from the files of this run.
     command: ['greenwave', ...command, ...(retiming.outcome === 'out-of-time' ? ['--force'] : [])]
       .map(quoteForShell)
       .join(' '),

@@ -10,18 +10,19 @@ import {
   type SynchroInputOptions,
   withStudyErrors,
 } from '../../formats/synchro/synchro-input.ts';
-import { withWriteErrors } from '../../runtime/files/district-writer.ts';
-import { makeWritableFolder } from '../../runtime/files/system-errors.ts';
+import type { ForceOption } from '../../runtime/files/output-file.ts';
+import { makeWritableFolder, withWriteErrors } from '../../runtime/files/system-errors.ts';
 import { layOutText } from '../../runtime/io/text-layout.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 import { describeUndetectedLanes } from '../../studies/scenario/detector-links.ts';
 import { buildScenario, writeScenario } from '../../studies/scenario/scenario.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
+import { forceOption } from '../options/force-option.ts';
 import { synchroOptions } from '../options/synchro-options.ts';
 import { withProgress } from '../output/progress.ts';
 import { printOutput } from '../output/result.ts';
 
-interface Options extends SynchroInputOptions {
+interface Options extends ForceOption, SynchroInputOptions {
   readonly output?: string;
   readonly fixedTime?: true;
   readonly pedestrians: boolean;
@@ -37,6 +38,7 @@ export const scenarioCommand: DocumentedCommand = synchroOptions()
   )
   .option('--no-pedestrians', 'omit the pedestrians of the file’s PedCalls')
   .option('-o, --output <folder>', 'directory for the scenario (default: UTDF-sumo)')
+  .addOption(forceOption())
   .option('--json', 'print the summary as JSON')
   .document({
     notes: [
@@ -68,7 +70,7 @@ greenwave drive main-street/corridor.sumocfg --until 5m`,
       ),
     );
     withWriteErrors(output, () => makeWritableFolder(output));
-    const files = writeScenario(output, { ...scenario, peakHour });
+    const files = writeScenario(output, { ...scenario, peakHour }, { force: options.force });
     const all = [...input.warnings, ...scenario.warnings];
     all.push(...describeUndetectedLanes(scenario).map((message) => ({ place: file, message })));
     // A cell may be read several times, but is reported once.

@@ -8,7 +8,7 @@ import { writeDistrictFiles } from '../../gateways/city/split/district-files.ts'
 import { splitCity } from '../../gateways/city/split/split-city.ts';
 import { INTERSECTIONS_MAX } from '../../protocol/district/district.ts';
 import { readCity } from '../../runtime/files/city-file.ts';
-import type { ForceOption } from '../../runtime/files/protected-files.ts';
+import type { ForceOption } from '../../runtime/files/output-file.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { forceOption } from '../options/force-option.ts';
@@ -28,7 +28,7 @@ const DEFAULT_DISTRICT_SIZE_MAX = 100;
 export const splitCommand: DocumentedCommand = new DocumentedCommand('split')
   .argument('<city>', 'city file, as written by greenwave import')
   .requiredOption('-o, --output <folder>', 'output directory; one file is written per district')
-  .addOption(forceOption('a district file'))
+  .addOption(forceOption())
   .addOption(
     new Option('--max-intersections <count>', 'maximum number of intersections per district')
       .argParser(integerInRange(1, INTERSECTIONS_MAX))

@@ -1,26 +1,15 @@
 /**
  * Keeps a command from writing its result over one of its inputs, as in `import UTDF.csv -o UTDF.csv`,
- * and from writing a report or an export over a file that people maintain.
+ * and from writing a report over a file of another kind.
  */
 import { existsSync, statSync } from 'node:fs';
 import type { Command } from 'commander';
-import type { FileKind } from '../../formats/file-kinds/file-kinds.ts';
 import { identifyFile } from '../../runtime/files/file-identity.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { listArgumentSlots, listOptionSlots } from './slots.ts';
 
 const OUTPUT_FLAGS = ['--output', '--report'];
-const MAINTAINED_KINDS: readonly FileKind[] = [
-  'district',
-  'plan',
-  'timing',
-  'wiring',
-  'key',
-  'synchro',
-  'synchroProject',
-  'counts',
-  'detectors',
-];
+const REPORT_FLAGS = ['--report', '--chart'];
 
 /** A device, such as a terminal, may be both an input and an output. */
 const listRegularFiles = (values: readonly unknown[]): string[] =>
@@ -54,19 +43,18 @@ export const rejectReplacedInput = (command: Command): void => {
 };
 
 /**
- * Throws an `OperatorError` if a report or an export would replace a maintained file. The commands
- * that have `--force` write such files themselves, and apply the rule of `protected-files.ts`.
+ * Throws an `OperatorError` if a report would replace a file of any known kind, such as a network.
+ * A report needs no `--force`, so nothing else would catch a wrong path.
  */
 export const rejectMisdirectedOutput = async (command: Command): Promise<void> => {
-  const hasForce = command.options.some(({ long }) => long === '--force');
-  for (const flag of hasForce ? ['--report'] : [...OUTPUT_FLAGS, '--chart']) {
+  for (const flag of REPORT_FLAGS) {
     const [output] = listRegularFiles([readOption(command, flag)]);
     if (output === undefined) continue;
     // Few runs need these, so they stay out of every command's start.
     const { readKind } = await import('./misplaced-arguments.ts');
     const { FILE_KIND_NAMES } = await import('../../formats/file-kinds/file-kinds.ts');
     const kind = await readKind(output);
-    if (kind !== undefined && MAINTAINED_KINDS.includes(kind)) {
+    if (kind !== undefined) {
       throw new OperatorError(
         `${flag} would replace ${output}, which is ${FILE_KIND_NAMES[kind]}; choose another path`,
       );

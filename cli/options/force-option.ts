@@ -1,6 +1,5 @@
-/** The option of the commands that write files which people edit. See `protected-files.ts`. */
+/** The option of every command that writes a protected output. See `runtime/files/output-file.ts`. */
 import { Option } from 'commander';
 
-/** `files` names what the command protects, such as "a district file". */
-export const forceOption = (files: string): Option =>
-  new Option('--force', `replace ${files} that has other content`);
+export const forceOption = (): Option =>
+  new Option('--force', 'replace an output file that has other content');

@@ -1,10 +1,10 @@
 /**
  * Writers for the result rows of `greenwave measures`: one file per measure, or standard output.
  */
-import { appendFileSync, closeSync, lstatSync, openSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { formatWriteError, makeWritableFolder } from '../../runtime/files/system-errors.ts';
+import { writeOutputFiles } from '../../runtime/files/output-file.ts';
+import { OutputSpool } from '../../runtime/files/output-spool.ts';
+import { makeWritableFolder } from '../../runtime/files/system-errors.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 import type { MeasureRow } from '../../studies/measures/compute-measures.ts';
 import type { MeasureInfo, Row } from '../../studies/measures/measure.ts';
@@ -16,78 +16,32 @@ export interface RowWriter {
   readonly end: () => void;
 }
 
-/**
- * Writes one file per measure. A CSV file always has a header line, even if the measure has no
- * rows. A failed write removes the files that are incomplete.
- */
+/** Writes one file per measure. A CSV file always has a header line, even if the measure has no rows. */
 export const createFileWriter = (
   folder: string,
   measures: readonly MeasureInfo[],
   isJson: boolean,
 ): RowWriter => {
   makeWritableFolder(folder);
-  const discard = () => {
-    for (const { file } of files.values()) file.discard();
+  const openSpool = (measure: MeasureInfo): OutputSpool => {
+    const path = join(folder, `${measure.name}.${isJson ? 'jsonl' : 'csv'}`);
+    const spool = new OutputSpool({ path, kind: 'report' });
+    if (!isJson) spool.append(`${formatCsvHeader(measure)}\n`);
+    return spool;
   };
-  const openFile = (measure: MeasureInfo): LineFile => {
-    const file = new LineFile(join(folder, `${measure.name}.${isJson ? 'jsonl' : 'csv'}`), discard);
-    if (!isJson) file.write(formatCsvHeader(measure));
-    return file;
-  };
-  const files = new Map(measures.map((info) => [info.name, { info, file: openFile(info) }]));
+  const tables = new Map(measures.map((info) => [info.name, { info, spool: openSpool(info) }]));
   return {
     write: ({ measure, values }) => {
-      const target = files.get(measure);
-      target?.file.write(isJson ? formatJsonRow(values) : formatCsvRow(target.info, values));
+      const table = tables.get(measure);
+      table?.spool.append(`${isJson ? formatJsonRow(values) : formatCsvRow(table.info, values)}\n`);
     },
     end: () => {
-      for (const { file } of files.values()) file.end();
+      const spools = [...tables.values()].map(({ spool }) => spool);
+      writeOutputFiles(spools.map((spool) => spool.end()));
+      for (const spool of spools) spool.close();
     },
   };
 };
-
-/** Number of characters that are buffered before they are written to the file. */
-const BUFFER_LENGTH = 16 * 1024;
-
-class LineFile {
-  readonly #path: string;
-  readonly #file: number;
-  readonly #onFailure: () => void;
-  #buffer = '';
-  #isComplete = false;
-
-  constructor(path: string, onFailure: () => void) {
-    this.#onFailure = onFailure;
-    this.#path = path;
-    this.#file = openSync(path, 'w');
-  }
-
-  write(line: string): void {
-    this.#buffer += `${line}\n`;
-    if (this.#buffer.length > BUFFER_LENGTH) this.#flush();
-  }
-
-  end(): void {
-    this.#flush();
-    closeSync(this.#file);
-    this.#isComplete = true;
-  }
-
-  discard(): void {
-    const isFile = lstatSync(this.#path, { throwIfNoEntry: false })?.isFile();
-    if (isFile && !this.#isComplete) rmSync(this.#path);
-  }
-
-  #flush(): void {
-    try {
-      appendFileSync(this.#file, this.#buffer);
-    } catch (error) {
-      this.#onFailure();
-      throw new OperatorError(formatWriteError(this.#path, error));
-    }
-    this.#buffer = '';
-  }
-}
 
 type Print = (line: string) => void;
 

@@ -6,14 +6,14 @@ import {
   encodeEconoliteHeader,
   hourOf,
 } from '../../formats/event-log/writing/econolite-bytes.ts';
-import { writeOutputFile } from '../../runtime/files/output-file.ts';
+import { type ForceOption, writeOutputFiles } from '../../runtime/files/output-file.ts';
 import { makeWritableFolder } from '../../runtime/files/system-errors.ts';
 import type { CabinetLog } from './read-cabinet-log.ts';
 
-/** Writes the hourly files to `folder`. An existing file for the same hour is overwritten. */
+/** Writes the hourly files to `folder`. The file of an hour that was incomplete is continued. */
 export const writeEconolite = async (
   { device, phases, read }: CabinetLog,
-  { folder, since }: { readonly folder: string; readonly since: number },
+  { folder, since, force }: ForceOption & { readonly folder: string; readonly since: number },
 ): Promise<void> => {
   makeWritableFolder(folder);
   // An hour recurs if the time goes back, so no file is complete before the end of the log.
@@ -25,6 +25,12 @@ export const writeEconolite = async (
       hours.set(hour, [...parts, encodeEconoliteEvents(events, hour)]);
     }
   }
-  for (const [hour, parts] of hours)
-    writeOutputFile(join(folder, econoliteFileName(device, hour)), Buffer.concat(parts));
+  writeOutputFiles(
+    [...hours].map(([hour, parts]) => ({
+      path: join(folder, econoliteFileName(device, hour)),
+      contents: () => parts,
+      kind: 'log',
+    })),
+    { force },
+  );
 };

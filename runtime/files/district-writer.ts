@@ -3,17 +3,15 @@ import { dirname, relative, resolve } from 'node:path';
 import type { DistrictFile } from '../../protocol/district/district.ts';
 import { formatDistrictChunks } from './district-text.ts';
 import { resolvePackagePath } from './installation.ts';
-import { OperatorError } from './operator-error.ts';
-import type { OutputFile } from './protected-files.ts';
-import { formatWriteError } from './system-errors.ts';
+import type { OutputFile } from './output-file.ts';
 
 /** Number of characters to buffer before each write. */
 const BUFFER_CHARS = 1_000_000;
 
-/** Returns a district file for `writeProtectedFiles`. */
-export const toDistrictOutput = (file: string, district: DistrictFile): OutputFile => [
-  file,
-  function* () {
+/** Returns a district file for `writeOutputFiles`. */
+export const toDistrictOutput = (file: string, district: DistrictFile): OutputFile => ({
+  path: file,
+  *contents() {
     let text = '';
     for (const chunk of formatDistrictChunks(district)) {
       text += chunk;
@@ -23,18 +21,7 @@ export const toDistrictOutput = (file: string, district: DistrictFile): OutputFi
     }
     yield text;
   },
-];
-
-/**
- * Runs `write`, and converts any failure into an `OperatorError` that gives the path and the cause.
- */
-export const withWriteErrors = (file: string, write: () => void): void => {
-  try {
-    write();
-  } catch (error) {
-    throw new OperatorError(formatWriteError(file, error));
-  }
-};
+});
 
 /** Returns the path of the installed district schema relative to `file`, for use by editors. */
 export const relativeSchemaPath = (file: string): string => {

@@ -1,7 +1,7 @@
 /** Writes generated files, or checks whether they are up to date. */
 import { readFileSync } from 'node:fs';
 import { OperatorError } from './operator-error.ts';
-import { writeOutputFile } from './output-file.ts';
+import { type ForceOption, type OutputFile, writeOutputFiles } from './output-file.ts';
 
 /** File contents, keyed by path. */
 export type GeneratedFiles = ReadonlyMap<string, string>;
@@ -10,9 +10,15 @@ const listStale = (files: GeneratedFiles) =>
   [...files].filter(([file, text]) => readOrEmpty(file) !== text);
 
 /** Writes the missing or outdated files, and returns their paths. */
-export const writeFiles = (files: GeneratedFiles): string[] => {
+export const writeFiles = (
+  files: GeneratedFiles,
+  { kind, force }: ForceOption & Pick<OutputFile, 'kind'>,
+): string[] => {
   const stale = listStale(files);
-  for (const [file, text] of stale) writeOutputFile(file, text);
+  writeOutputFiles(
+    stale.map(([path, contents]) => ({ path, contents, kind })),
+    { force },
+  );
   return stale.map(([file]) => file);
 };
 

@@ -1,89 +1,102 @@
 /**
- * Writes a file that the user has asked for. The text goes to a draft that is then renamed, so a
- * failed write leaves the earlier file, or none.
+ * The only way to write a file that a user has asked for. People edit results, so a file with other
+ * content is replaced only with `--force`, unless its `kind` exempts it. All files of a command are
+ * checked before the first is written, so that a refusal leaves no mixture of two runs.
+ *
+ * Repeating a command must need no option, so a protected output must not contain the time of the run.
  */
-import { randomUUID } from 'node:crypto';
-import {
-  accessSync,
-  closeSync,
-  constants,
-  fchmodSync,
-  lstatSync,
-  openSync,
-  realpathSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
-import { changeOwner } from '../../cabinet/host/file-owner.ts';
+import { closeSync, mkdirSync, openSync, readSync, statSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { replacePrivateFilesSync } from '../../cabinet/host/durable-file.ts';
+import { type Contents, listChunks, replaceContents } from './file-replacement.ts';
 import { assertNoKey } from './key-protection.ts';
 import { OperatorError } from './operator-error.ts';
-import { formatWriteError } from './system-errors.ts';
+import { withWriteErrors } from './system-errors.ts';
 
-/** The contents of a file, or a function that returns them in chunks. It may be called repeatedly. */
-export type Contents = string | Uint8Array | (() => Iterable<string>);
+export interface PlannedFile {
+  readonly path: string;
+  /** Contents that are not known yet count as different. */
+  readonly contents?: Contents;
+  /**
+   * A `report` is only read, and a `generated test` follows its machine, so both are always replaced.
+   * A `log` may grow: it replaces a file that holds its beginning.
+   */
+  readonly kind?: 'report' | 'generated test' | 'log' | undefined;
+}
 
-export const listChunks = (contents: Contents): Iterable<string | Uint8Array> =>
-  typeof contents === 'function' ? contents() : [contents];
+export interface OutputFile extends PlannedFile {
+  readonly contents: Contents;
+  /** Only the owner may read the file, and the directories that are created for it. */
+  readonly isPrivate?: boolean;
+}
 
-/** These name an open descriptor, even if it leads to a regular file. */
-const DESCRIPTOR_PATH = /^\/(dev\/(std|fd\/)|proc\/)/;
-/** The errors for a writable file in a directory that is not, and for a file that is a mount point. */
-const IRREPLACEABLE_CODES = ['EACCES', 'EPERM', 'EROFS', 'EBUSY'];
-/** Until a draft has the earlier file's group and mode, nobody else may open it. */
-const PRIVATE_MODE = 0o600;
-/** The id with which chown(2) leaves the owner or the group as it is. */
-const UNCHANGED = -1;
+export interface ForceOption {
+  readonly force?: boolean | undefined;
+}
+
+const LISTED_FILES_MAX = 5;
 
 /**
- * Keeps the mode and the symbolic links of an earlier file, and its owner and group as far as the
- * user may set them. Throws an `OperatorError`.
+ * Returns the length of `contents` in bytes, or undefined if the file has other bytes in their place.
+ * Either may be the longer one. Compares in chunks, because a city file can exceed the maximum
+ * string length.
  */
-export const writeOutputFile = (file: string, contents: Contents): void => {
-  assertNoKey(file);
+export const matchContents = (path: string, contents: Contents, start = 0): number | undefined => {
+  const fd = openSync(path, 'r');
   try {
-    if (!tryReplace(file, contents)) writeAndClose(openSync(file, 'w'), contents);
-  } catch (error) {
-    throw new OperatorError(formatWriteError(file, error));
-  }
-};
-
-/** Returns false for what can only be written in place, such as a pipe or a dangling link. */
-const tryReplace = (file: string, contents: Contents): boolean => {
-  const earlier = statSync(file, { throwIfNoEntry: false });
-  if (earlier?.isFile() === false || DESCRIPTOR_PATH.test(resolve(file))) return false;
-  if (earlier) accessSync(file, constants.W_OK);
-  else if (lstatSync(file, { throwIfNoEntry: false })) return false;
-  const target = earlier ? realpathSync(file) : file;
-  const draft = join(dirname(target), `.greenwave-${randomUUID()}.draft`);
-  let isCreated = false;
-  try {
-    const fd = openSync(draft, 'wx', earlier && PRIVATE_MODE);
-    isCreated = true;
-    writeAndClose(fd, contents, () => {
-      if (!earlier) return;
-      // A user who may not give the file away may still set its group.
-      changeOwner(fd, { uid: UNCHANGED, gid: earlier.gid });
-      changeOwner(fd, { uid: earlier.uid, gid: UNCHANGED });
-      fchmodSync(fd, earlier.mode & 0o777);
-    });
-    renameSync(draft, target);
-    return true;
-  } catch (error) {
-    if (isCreated) rmSync(draft, { force: true });
-    const { code = '' } = error as NodeJS.ErrnoException;
-    if (earlier && IRREPLACEABLE_CODES.includes(code)) return false;
-    throw error;
-  }
-};
-
-const writeAndClose = (fd: number, contents: Contents, prepare = () => {}): void => {
-  try {
-    prepare();
-    for (const chunk of listChunks(contents)) writeFileSync(fd, chunk);
+    let length = 0;
+    for (const chunk of listChunks(contents)) {
+      const expected = Buffer.from(chunk);
+      const found = Buffer.alloc(expected.length);
+      const count = readSync(fd, found, { position: start + length });
+      if (found.compare(expected, 0, count, 0, count) !== 0) return undefined;
+      length += expected.length;
+    }
+    return length;
   } finally {
     closeSync(fd);
   }
+};
+
+/** A pipe, a device and an empty file hold nothing that could be lost. */
+const wouldLoseContent = ({ path, contents, kind }: PlannedFile): boolean =>
+  withWriteErrors(path, () => {
+    if (kind === 'report' || kind === 'generated test') return false;
+    const stats = statSync(path, { throwIfNoEntry: false });
+    if (!stats?.isFile() || stats.size === 0) return false;
+    const length = contents === undefined ? 0 : (matchContents(path, contents) ?? 0);
+    return kind === 'log' ? length < stats.size : length !== stats.size;
+  });
+
+export const isReplaceable = (files: readonly PlannedFile[], { force }: ForceOption): boolean =>
+  force === true || !files.some(wouldLoseContent);
+
+/**
+ * Throws an `OperatorError` that names the files whose content would be lost. Call it before long
+ * work, with what is known by then.
+ */
+export const assertReplaceable = (files: readonly PlannedFile[], { force }: ForceOption): void => {
+  for (const { path } of files) assertNoKey(path);
+  const paths = force ? [] : files.filter(wouldLoseContent).map(({ path }) => path);
+  if (paths.length === 0) return;
+  const unlisted = paths.length - LISTED_FILES_MAX;
+  const list = paths.slice(0, LISTED_FILES_MAX).join(', ');
+  const subject =
+    paths.length === 1
+      ? `${list} exists, and its content`
+      : `${list}${unlisted > 0 ? ` and ${unlisted} more` : ''} exist, and their content`;
+  throw new OperatorError(`${subject} would be lost; choose another output path, or add --force`);
+};
+
+const writePrivateFile = (file: string, contents: Contents): void => {
+  mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
+  const chunks = [...listChunks(contents)].map((chunk) => Buffer.from(chunk));
+  replacePrivateFilesSync([{ file, text: Buffer.concat(chunks).toString() }]);
+};
+
+/** Writes the files, or none of them if `assertReplaceable` refuses one. Throws an `OperatorError`. */
+export const writeOutputFiles = (files: readonly OutputFile[], options: ForceOption = {}): void => {
+  assertReplaceable(files, options);
+  for (const { path, contents, isPrivate } of files)
+    withWriteErrors(path, () => (isPrivate ? writePrivateFile : replaceContents)(path, contents));
 };

@@ -15,6 +15,7 @@ import {
 } from 'node:fs';
 import { dirname } from 'node:path';
 import { changeOwner, findOtherOwner } from '../../cabinet/host/file-owner.ts';
+import { OperatorError } from './operator-error.ts';
 
 const CAUSES: Readonly<Record<string, string>> = {
   EACCES: 'permission denied',
@@ -56,6 +57,15 @@ export const formatReadError = (file: string, error: unknown): string => {
 /** Formats the message for a file or directory that could not be written. */
 export const formatWriteError = (file: string, error: unknown): string =>
   `${file} cannot be written: ${describeCause(error)}`;
+
+/** Runs `write`, and converts any failure into an `OperatorError` that gives the path and the cause. */
+export const withWriteErrors = <T>(file: string, write: () => T): T => {
+  try {
+    return write();
+  } catch (error) {
+    throw new OperatorError(formatWriteError(file, error));
+  }
+};
 
 /**
  * Formats the message for a system error on a file, directory or listening port that the operator

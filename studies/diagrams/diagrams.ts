@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { formatLines, formatList } from '../../protocol/list-text.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { writeOutputFile } from '../../runtime/files/output-file.ts';
+import { writeOutputFiles } from '../../runtime/files/output-file.ts';
 import {
   type Corridor,
   type CorridorDirection,
@@ -101,13 +101,9 @@ export const drawDiagrams = async (
         ),
       ]
     : [['purdue.svg', drawBusiestPurdue(recording, district, options)] as const];
-  const paths: string[] = [];
-  for (const [name, text] of files) {
-    const file = join(folder, name);
-    writeOutputFile(file, text);
-    paths.push(file);
-  }
-  return paths;
+  const outputs = files.map(([name, contents]) => ({ path: join(folder, name), contents }));
+  writeOutputFiles(outputs.map((output) => ({ ...output, kind: 'report' })));
+  return outputs.map(({ path }) => path);
 };
 
 const drawTimeSpace = (

@@ -2,7 +2,6 @@
  * Writes the event log of all intersections of a run, and the matching detector file, in the format
  * that `greenwave measures` reads. `study-events.ts` selects and dates the events.
  */
-import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { compareEvents, type LogEvent } from '../../formats/event-log/log-event.ts';
 import type { JournalEvents } from '../../formats/event-log/recording/journal-events.ts';
@@ -18,41 +17,53 @@ import { numbersOf } from '../../protocol/district/numbers.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
+import {
+  assertReplaceable,
+  type ForceOption,
+  type OutputFile,
+  writeOutputFiles,
+} from '../../runtime/files/output-file.ts';
+import { OutputSpool } from '../../runtime/files/output-spool.ts';
 import { makeWritableFolder } from '../../runtime/files/system-errors.ts';
 
 /** Number of buffered events above which the buffer is sorted and flushed. */
 const FLUSH_THRESHOLD = 10_000;
 
 export class DriveLog {
-  readonly #file: string;
+  readonly #spool: OutputSpool;
+  readonly #detectors: OutputFile;
+  readonly #options: ForceOption;
   readonly #events: JournalEvents;
   readonly #nodes: ReadonlyMap<string, readonly string[]>;
   #buffer: LogEvent[] = [];
   /** Converts the nodes' virtual time to log time. */
   #offsetMs = 0;
+  /** The log time of the latest journal line. */
+  #nowMs = 0;
 
-  constructor(folder: string, district: District) {
+  /** Throws an `OperatorError` if the detector file may not be replaced. */
+  constructor(folder: string, district: District, options: ForceOption = {}) {
     makeWritableFolder(folder);
-    this.#file = join(folder, 'events.csv');
-    writeFileSync(this.#file, CSV_HEADER);
     const { intersections } = district;
     const rows = intersections.map((one) =>
       formatDetectorRows(district, one, { hasDefaultChannels: true }),
     );
-    writeFileSync(join(folder, 'detectors.csv'), DETECTORS_HEADER + rows.join(''));
+    const contents = DETECTORS_HEADER + rows.join('');
+    this.#detectors = { path: join(folder, 'detectors.csv'), contents };
+    this.#options = options;
+    assertReplaceable([this.#detectors], options);
+    this.#spool = new OutputSpool({ path: join(folder, 'events.csv') }, options);
+    this.#spool.append(CSV_HEADER);
     this.#events = createStudyEvents(district, numbersOf(district));
     this.#nodes = new Map(intersections.map((one) => [one.id, nodesOf(one)]));
   }
 
-  /** The line that ends the scenario completes the file. */
   addJournalLine(line: JournalLine): void {
     if (line.kind === 'scenario') this.#offsetMs = toLogTimeMs(line) - line.t;
-    const nowMs = line.t + this.#offsetMs;
+    this.#nowMs = line.t + this.#offsetMs;
     const isEnd = line.kind === 'scenario' && line.status === 'ended';
-    if (isEnd) this.#buffer = this.#buffer.filter(({ at }) => at < nowMs);
+    if (isEnd) this.#buffer = this.#buffer.filter(({ at }) => at < this.#nowMs);
     this.#buffer.push(...this.#events.read(line));
-    if (isEnd) this.#flush(Number.POSITIVE_INFINITY);
-    else if (this.#buffer.length > FLUSH_THRESHOLD) this.#flush(nowMs - LATE_MS_MAX);
   }
 
   sense(intersection: string, frame: SensorFrame, virtualMs: number): void {
@@ -63,9 +74,24 @@ export class DriveLog {
     }
   }
 
-  #flush(untilMs: number): void {
+  /** Call after each step. Throws an `OperatorError` as soon as the events differ from a protected file. */
+  flush(): void {
+    if (this.#buffer.length > FLUSH_THRESHOLD) this.#spoolEvents(this.#nowMs - LATE_MS_MAX);
+  }
+
+  /** Writes both files. Call after the line that ends the scenario. */
+  write(): void {
+    this.#spoolEvents(Number.POSITIVE_INFINITY);
+    writeOutputFiles([this.#detectors, this.#spool.end()], this.#options);
+  }
+
+  close(): void {
+    this.#spool.close();
+  }
+
+  #spoolEvents(untilMs: number): void {
     const due = this.#buffer.filter(({ at }) => at < untilMs).sort(compareEvents);
     this.#buffer = this.#buffer.filter(({ at }) => at >= untilMs);
-    appendFileSync(this.#file, formatEventsCsv(due));
+    this.#spool.append(formatEventsCsv(due));
   }
 }

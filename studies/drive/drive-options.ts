@@ -98,6 +98,8 @@ export interface DriveOptions extends RequestOptions {
   readonly cutLinks?: readonly string[] | undefined;
   /** A directory to write `events.csv` and `detectors.csv` to, as input for `computeMeasures`. */
   readonly eventLogDirectory?: string | undefined;
+  /** Replaces those files even if they have other content, as `--force` does. Default: false. */
+  readonly force?: boolean | undefined;
   /** Called with each journal line of the nodes. */
   readonly onJournalLine?: ((line: JournalLine) => void) | undefined;
   /** Called after each simulation step. */

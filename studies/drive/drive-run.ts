@@ -85,6 +85,8 @@ export interface DriveSetup extends RequestSetup {
   readonly trajectorySpan?: TimeRange | undefined;
   /** The directory for the event logs of the intersections. */
   readonly eventLog?: string | undefined;
+  /** Replaces event logs that have other content. */
+  readonly force?: boolean | undefined;
   /** Discards the output files that the scenario specifies, for concurrent runs. */
   readonly discardsOutputs?: boolean | undefined;
   /** Called after each simulation step. */
@@ -162,10 +164,14 @@ export const drive = async (options: DriveSetup): Promise<DriveOutcome> => {
   findSumo(options.gui ? 'sumo-gui' : 'sumo', process.env);
   const folder = await mkdtemp(join(tmpdir(), 'greenwave-drive-'));
   let requests: DriveRequests | undefined;
+  let log: DriveLog | undefined;
   try {
+    const { eventLog, district, force } = options;
+    if (eventLog !== undefined) log = new DriveLog(eventLog, district, { force });
     requests = new DriveRequests({ ...options, district: selectControlled(options) });
-    return await driveInDirectory(folder, options, requests);
+    return await driveInDirectory(folder, options, { requests, log });
   } finally {
+    log?.close();
     await requests?.close();
     await rm(folder, { recursive: true, force: true });
   }
@@ -174,7 +180,7 @@ export const drive = async (options: DriveSetup): Promise<DriveOutcome> => {
 const driveInDirectory = async (
   folder: string,
   options: DriveSetup,
-  requests: DriveRequests,
+  { requests, log }: Pick<RunComponents, 'requests' | 'log'>,
 ): Promise<DriveOutcome> => {
   const { scenario, district, sensing, seed, teleportS, journal, gui, trajectorySpan } = options;
   const detection = await prepareDetection({
@@ -193,7 +199,6 @@ const driveInDirectory = async (
   const lamps = new Map<string, Lamps>();
   const faultEffects = new FaultEffects();
   const planning = new PlannerTimer(() => performance.now());
-  const log = options.eventLog === undefined ? undefined : new DriveLog(options.eventLog, district);
   const onJournalLine = (line: JournalLine) => {
     journal?.(line);
     log?.addJournalLine(line);
@@ -252,6 +257,7 @@ const driveInDirectory = async (
   const { warnings } = await traffic.close();
   const { unsafe, unlisted } = safetyChecker.verdict();
   const wallMs = performance.now() - startedMs;
+  log?.write();
   const trips = await results.read();
   const waits = summarisePedestrianWaits({ ...trips, riskCounts: risks.counts });
   const notRetimed = districts.listNotRetimed();
@@ -392,6 +398,7 @@ const runSteps = async (
     if (onStep) await onStep({ districts, traffic, step, lamps: shown });
     const frames = detection.filter(step.reads);
     for (const [id, frame] of frames) if (!keptPrograms?.has(id)) log?.sense(id, frame, endMs);
+    log?.flush();
     const timeS = (endMs - originMs) / 1000;
     districts.sense(
       await requests.apply(frames, { districts, traffic, step, timeS, endMs }),

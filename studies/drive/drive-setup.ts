@@ -90,6 +90,7 @@ export const prepareDrive = async (
     ...period,
     teleportS: toSumoTeleportS(options.teleportAfterS ?? DRIVE_DEFAULTS.teleportAfterS),
     eventLog: options.eventLogDirectory,
+    force: options.force,
     journal: options.onJournalLine,
     onProgress: options.onProgress,
   };

@@ -1,11 +1,11 @@
 /**
- * Writes a before-and-after report as one HTML file. The file has no scripts and references no
+ * Renders a before-and-after report as one HTML file. The file has no scripts and references no
  * other resource, so it can be sent, archived and printed as it is.
  */
 
 import { convertLength, type LengthUnit } from '../../formats/sumo/io/street-record.ts';
 import { APPROACH_REACH_M } from '../../formats/sumo/network/approach-zones.ts';
-import { writeOutputFile } from '../../runtime/files/output-file.ts';
+import type { OutputFile } from '../../runtime/files/output-file.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 import { findInvalidReason } from '../comparison/invalid-run.ts';
 import { formatTimeOfDay } from '../diagrams/svg.ts';
@@ -38,9 +38,11 @@ import { renderRisks } from './risk-section.ts';
 import type { Condition, Report, Study } from './study.ts';
 import { describeVerdict } from './verdict.ts';
 
-/** Rejects with `OperatorError`. Call `assertWritableFile` before the study, to fail early. */
-export const writeReport = async (file: string, report: Report): Promise<void> =>
-  writeOutputFile(file, renderReport(report));
+export const toReportOutput = (path: string, report: Report): OutputFile => ({
+  path,
+  contents: renderReport(report),
+  kind: 'report',
+});
 
 /** One comparison of a report. `id` is its anchor. */
 interface Chapter extends Pair {

@@ -6,6 +6,7 @@ import { assert } from '../../protocol/assert.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { formatList } from '../../protocol/list-text.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { writeOutputFiles } from '../../runtime/files/output-file.ts';
 import { assertWritableFile } from '../../runtime/files/system-errors.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
@@ -25,7 +26,7 @@ import {
   listCaveats,
   nameConfiguration,
 } from '../report/control-text.ts';
-import { writeReport } from '../report/report.ts';
+import { toReportOutput } from '../report/report.ts';
 import type { Study, Variant } from '../report/study.ts';
 import { describeScenario, describeSimulator } from '../report/study-inputs.ts';
 import {
@@ -70,7 +71,7 @@ export const runReportedStudy = async (plan: ReportedStudy): Promise<StudyRows> 
   });
   const subject = studies.length > 1 ? pluralise(studies.length, 'scenario') : studies[0]?.name;
   const title = `Signal control before and after: ${subject}`;
-  await writeReport(report, { title, command: process.argv.slice(2), studies });
+  writeOutputFiles([toReportOutput(report, { title, command: process.argv.slice(2), studies })]);
   printError(`report: ${report}`);
   return { rows, actuated };
 };

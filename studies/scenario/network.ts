@@ -19,6 +19,8 @@ const CORNER_RADIUS_M = 9;
 /** With SUMO's default of 4.5 m, a left turn slows down even if nobody is oncoming. */
 const LEFT_TURN_VISIBILITY_M = 60;
 const NETWORK_FILE = 'network.net.xml';
+/** The time in netconvert's header, which would make the file differ in every run. */
+const TIMESTAMP = /(?<=<!-- generated) on .*?(?= by )/;
 
 interface NetworkOptions<T> {
   readonly edgesOf: EdgesOf;
@@ -59,7 +61,8 @@ export const buildNetwork = <T>(
     const result = await Promise.resolve()
       .then(meanwhile)
       .finally(() => running);
-    return { text: await readFile(join(cwd, NETWORK_FILE), 'utf8'), result };
+    const text = await readFile(join(cwd, NETWORK_FILE), 'utf8');
+    return { text: text.replace(TIMESTAMP, ''), result };
   });
 
 const listNodes = ({ positions, signals }: Layout, edges: readonly Edge[]): string[] => {

@@ -13,7 +13,11 @@ import type { Warn } from '../../formats/synchro/utdf/cells.ts';
 import { readControllers } from '../../formats/synchro/utdf/controller-reader.ts';
 import { SynchroError, type Tables } from '../../formats/synchro/utdf/tables.ts';
 import type { ReportActivity } from '../../protocol/activity.ts';
-import { writeOutputFile } from '../../runtime/files/output-file.ts';
+import {
+  type ForceOption,
+  type OutputFile,
+  writeOutputFiles,
+} from '../../runtime/files/output-file.ts';
 import { formatZones, keepActuatedZones } from './baseline-zones.ts';
 import { buildRoutes, type Route } from './demand.ts';
 import { type DetectorLink, listDetectorLinks } from './detector-links.ts';
@@ -115,11 +119,12 @@ const formatPeakHour = ({ from, days: [day] }: PeakHour): string =>
 export const writeScenario = (
   folder: string,
   scenario: CorridorScenario & { readonly peakHour?: PeakHour | undefined },
-  durationS = HOUR_S,
+  { durationS = HOUR_S, force }: ForceOption & { readonly durationS?: number | undefined } = {},
 ): typeof FILES => {
-  const write = (name: string, text: string) => {
+  const outputs: OutputFile[] = [];
+  const add = (name: string, contents: string) => {
     const path = join(folder, name);
-    writeOutputFile(path, text);
+    outputs.push({ path, contents });
     return path;
   };
   const options = Object.entries({
@@ -134,16 +139,17 @@ export const writeScenario = (
     formatStreetInstruction(FILES.street),
   ];
   const { plan, district } = scenario;
-  // A scenario is replaced without --force, so it has no district file that someone might edit.
   const street = { ...scenario.street, plan, district };
-  return {
-    network: write(FILES.network, scenario.networkText),
-    routes: write(FILES.routes, formatRouteFile(scenario.routes, scenario.edgesOf, durationS)),
-    programs: write(
+  const paths = {
+    network: add(FILES.network, scenario.networkText),
+    routes: add(FILES.routes, formatRouteFile(scenario.routes, scenario.edgesOf, durationS)),
+    programs: add(
       FILES.programs,
       formatProgramFile(scenario.programs, formatZones(scenario.street)),
     ),
-    street: write(FILES.street, `${JSON.stringify(street, undefined, 2)}\n`),
-    scenario: write(FILES.scenario, formatDocument('configuration', [...instructions, ...options])),
+    street: add(FILES.street, `${JSON.stringify(street, undefined, 2)}\n`),
+    scenario: add(FILES.scenario, formatDocument('configuration', [...instructions, ...options])),
   };
+  writeOutputFiles(outputs, { force });
+  return paths;
 };

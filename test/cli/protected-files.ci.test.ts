@@ -1,6 +1,7 @@
-/** Tests that every command which writes a file that people edit applies the same rule. */
+/** Tests that every command which writes a protected output applies the same rule. */
 import { appendFileSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { hasSumo } from '../../formats/sumo/io/executables.ts';
 import { resolvePackagePath } from '../../runtime/files/installation.ts';
 import { Sandbox } from '../e2e/processes.ts';
 
@@ -28,6 +29,12 @@ test.each([
   ['split CITY --max-intersections 4 -o OUT', 'out/arterial-2.json', 'out/arterial-1.json'],
   ['retime UTDF --signals 1 -o OUT', 'out/district.json', 'out/UTDF.csv'],
   ['retime UTDF --signals 1 -o OUT', 'out/UTDF.csv', 'out/report.html'],
+  ['retime UTDF --signals 1 -o OUT', 'out/controller-sheet.csv', 'out/district.json'],
+  ['export CITY --geojson --origin 50,8 -o OUT', 'out', undefined],
+  ['schema -o OUT', 'out/district.json', undefined],
+  ...(hasSumo('netconvert', process.env)
+    ? [['scenario UTDF -o OUT', 'out/corridor.net.xml', 'out/corridor.rou.xml'] as const]
+    : []),
   [
     'city-config CITY --hub 127.0.0.1 --listen 127.0.0.1 -o OUT',
     'out/districts/arterial/city.env',

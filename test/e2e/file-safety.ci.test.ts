@@ -18,7 +18,7 @@ import { pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { fileHardware } from '../../cabinet/hardware/file-hardware.ts';
 import { replaceFile } from '../../cabinet/host/durable-file.ts';
-import { writeOutputFile } from '../../runtime/files/output-file.ts';
+import { writeOutputFiles } from '../../runtime/files/output-file.ts';
 import { runDiskJob } from '../../runtime/io/disk-job.ts';
 import { createKeyFile } from '../../runtime/keys/key-file.ts';
 import { newDistrictKey } from '../../runtime/keys/shared/shared-key-file.ts';
@@ -60,7 +60,7 @@ const start = (...args: string[]) => sandbox.launch(args, { env: { STATE_DIRECTO
 
 test.for<[string, (file: string) => unknown]>([
   ['a latch or a record', (file) => replaceFile(file, LONG_TEXT)],
-  ['an output file', (file) => writeOutputFile(file, LONG_TEXT)],
+  ['an output file', (path) => writeOutputFiles([{ path, contents: LONG_TEXT }], { force: true })],
   ['a log', (file) => runDiskJob({ kind: 'append', file, text: LONG_TEXT, bytesMax: 1e9 })],
   ['a report', () => runDiskJob({ kind: 'report', folder: disk, name: 'new', text: LONG_TEXT })],
   [
@@ -105,9 +105,9 @@ test.for([
     chmodSync(at('old'), mode);
     chmodSync(sandbox.folder, 0o755);
     const module = pathToFileURL(join(ROOT, 'runtime/files/output-file.ts'));
-    const script = `const { writeOutputFile } = await import('${module}');
+    const script = `const { writeOutputFiles } = await import('${module}');
       process.setgroups([${groups}]); process.setgid(${user}); process.setuid(${user});
-      writeOutputFile(process.argv[1], 'later');`;
+      writeOutputFiles([{ path: process.argv[1], contents: 'later' }], { force: true });`;
     execFileSync(process.execPath, ['--input-type=module', '-e', script, at('old')]);
     const found = statSync(at('old'));
     expect([found.uid, found.gid, found.mode & 0o777, found.size]).toEqual([...after, 5]);

@@ -79,7 +79,7 @@ describe.skipIf(!isInstalled || !hasSumo('netgenerate', process.env))('with SUMO
     // A search of ten minutes is refused before it starts.
     const unrepeatable = start('retime town.sumocfg');
     expect(await unrepeatable.ended()).toBe(2);
-    expect(unrepeatable.stderr).toMatch(/district\.json exists.*--force/);
+    expect(unrepeatable.stderr).toMatch(/district\.json, .*timing-sheet\.csv exist.*--force/);
 
     await runJson('retime town.sumocfg --runs 3 --jobs 1 -o again');
     expect(read('again/programs.add.xml')).toBe(read('town-retimed/programs.add.xml'));

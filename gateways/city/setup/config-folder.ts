@@ -3,12 +3,10 @@
  * generated once and kept in `passwords`, so that adding a district changes only the hub's files.
  */
 import { randomBytes } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { replacePrivateFilesSync } from '../../../cabinet/host/durable-file.ts';
-import { withWriteErrors } from '../../../runtime/files/district-writer.ts';
+import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
-import { assertReplaceable, type ForceOption } from '../../../runtime/files/protected-files.ts';
+import { type ForceOption, writeOutputFiles } from '../../../runtime/files/output-file.ts';
 import { readLogin } from '../client/credentials.ts';
 import { CENTRE, OPERATOR } from './city-members.ts';
 import {
@@ -35,13 +33,6 @@ const loadPassword = (file: string, user: string): string => {
     `${file} must contain ${user}:PASSWORD; correct it, or delete it to generate a new password`,
   );
 };
-
-/** Replaces a file atomically with one that only its owner can read. */
-const writePrivateFile = (file: string, text: string): void =>
-  withWriteErrors(file, () => {
-    mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
-    replacePrivateFilesSync([{ file, text }]);
-  });
 
 /** Throws `OperatorError` before it writes anything if a stored password is unusable, or a file would be lost. */
 export const writeCityConfig = (
@@ -71,14 +62,18 @@ export const writeCityConfig = (
       [`districts/${member.id}/city.env`, buildGatewayEnvironment(plan, member)],
     ]),
   ];
-  assertReplaceable(
-    configurations.map(([path, text]) => [join(directory, path), text]),
+  // A stored password may have comments, so its file is left as it is.
+  const newLogins = logins.filter(([path]) => !existsSync(join(directory, path)));
+  writeOutputFiles(
+    [...newLogins, ...configurations].map(([path, contents]) => ({
+      path: join(directory, path),
+      contents,
+      isPrivate: true,
+    })),
     options,
   );
-  const contents = [...logins, ...configurations];
-  for (const [path, text] of contents) writePrivateFile(join(directory, path), text);
   return {
-    files: contents.map(([path]) => join(directory, path)),
+    files: [...logins, ...configurations].map(([path]) => join(directory, path)),
     removed: readdirSync(join(directory, 'districts'))
       .filter((name) => !ids.includes(name))
       .map((name) => join(directory, 'districts', name)),

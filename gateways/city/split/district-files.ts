@@ -4,15 +4,14 @@ import { join } from 'node:path';
 import { formatProblemPath } from '../../../protocol/assert.ts';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
-import {
-  relativeSchemaPath,
-  toDistrictOutput,
-  withWriteErrors,
-} from '../../../runtime/files/district-writer.ts';
+import { relativeSchemaPath, toDistrictOutput } from '../../../runtime/files/district-writer.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
-import { writeOutputFile } from '../../../runtime/files/output-file.ts';
-import { assertReplaceable, type ForceOption } from '../../../runtime/files/protected-files.ts';
-import { makeWritableFolder } from '../../../runtime/files/system-errors.ts';
+import {
+  assertReplaceable,
+  type ForceOption,
+  writeOutputFiles,
+} from '../../../runtime/files/output-file.ts';
+import { makeWritableFolder, withWriteErrors } from '../../../runtime/files/system-errors.ts';
 
 export interface DistrictFilesOptions extends ForceOption {
   /** The path of the city file, for error messages. */
@@ -37,7 +36,7 @@ export const writeDistrictFiles = (
   });
   assertReplaceable(outputs, { force });
   onStart(files.size);
-  for (const [path, contents] of outputs) writeOutputFile(path, contents);
+  writeOutputFiles(outputs, { force });
 };
 
 /** Some limits, such as the number of links, apply to a district but not to the whole city. */

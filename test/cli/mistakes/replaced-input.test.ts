@@ -14,6 +14,7 @@ for (const name of FILES) writeFileSync(join(folder, name), name);
 linkSync(join(folder, 'a'), join(folder, 'link-to-a'));
 copyFileSync('districts/arterial.json', join(folder, 'town.json'));
 copyFileSync('examples/corridor/UTDF.csv', join(folder, 'UTDF.csv'));
+writeFileSync(join(folder, 'town.net.xml'), '<net/>');
 writeFileSync(join(folder, 'map.geojson'), '{ "type": "FeatureCollection", "features": [] }');
 
 /** Runs the checks that precede a command, and not the command itself. */
@@ -41,7 +42,7 @@ test.each([
 });
 
 test.each([
-  ['export a --geojson -o town.json', 'a district file'],
+  ['drive a --report town.net.xml', 'a SUMO network'],
   ['drive a --report town.json', 'a district file'],
   ['retime a --force --report UTDF.csv', 'a Synchro file'],
 ])('greenwave %s does not replace %s', async (line, kind) => {

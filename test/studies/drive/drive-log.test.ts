@@ -49,6 +49,8 @@ const writeLog = (...run: Parameters<typeof buildJournal>): string => {
   const folder = createFolder();
   const log = new DriveLog(folder, district);
   for (const line of buildJournal(...run)) log.addJournalLine(line);
+  log.write();
+  log.close();
   return join(folder, 'events.csv');
 };
 

@@ -52,7 +52,7 @@ describe.skipIf(!isInstalled)('a district from Synchro, on the scenario of signa
   };
   /** Runs the scenario, and returns the device, the code and the parameter of each logged event. */
   const runWithLog = async (options: DriveOptions) => {
-    const eventLogDirectory = join(folder, 'logs');
+    const eventLogDirectory = mkdtempSync(join(folder, 'logs-'));
     const result = await driveScenario(file, { ...options, sensing: 'loops', eventLogDirectory });
     const rows = readFileSync(join(eventLogDirectory, 'events.csv'), 'utf8').trim().split('\n');
     const head = rows[0]?.split(',') ?? [];
@@ -64,6 +64,22 @@ describe.skipIf(!isInstalled)('a district from Synchro, on the scenario of signa
       new Set(events.flatMap((one) => (one.code === code ? one.parameter : [])));
     return { result, devices: new Set(events.map(({ device }) => device)), listParameters };
   };
+
+  test('repeats its event log exactly, and replaces another log only by force', async () => {
+    const options = {
+      sensing: 'loops',
+      endS: 40,
+      eventLogDirectory: join(folder, 'logs'),
+    } as const;
+    const read = () => readFileSync(join(options.eventLogDirectory, 'events.csv'), 'utf8');
+    await driveScenario(file, options);
+    const first = read();
+    await driveScenario(file, options);
+    await expect(driveScenario(file, { ...options, seed: 2 })).rejects.toThrow('events.csv exists');
+    expect(read()).toBe(first);
+    await driveScenario(file, { ...options, seed: 2, force: true });
+    expect(read()).not.toBe(first);
+  });
 
   test('has the delay of the scenario’s own program, and logs the channels of its lanes', async () => {
     const district = importDistrict();

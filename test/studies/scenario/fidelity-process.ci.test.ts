@@ -24,7 +24,7 @@ const COLLISION_OPTIONS =
 const simulate = (text: string, { endS = 1200, ids = ['1'] } = {}) =>
   inTemporaryFolder(async (folder) => {
     const built = await buildScenario(readTables(text), { ids });
-    const { scenario: file } = writeScenario(folder, built, endS);
+    const { scenario: file } = writeScenario(folder, built, { durationS: endS });
     writeFileSync(file, readFileSync(file, 'utf8').replace('</conf', `${COLLISION_OPTIONS}$&`));
     const options = { seed: 1, teleportS: 300, byIntersection: true };
     return { built, run: await runPlain(await readScenario(file), options) };

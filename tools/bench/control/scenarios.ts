@@ -47,7 +47,8 @@ const writeFiles = async (
       fixedTime,
       pedestrians: network.pedestrians,
     });
-    return writeScenario(folder, scenario, fixedTime ? PRETIMED_DEMAND_S : undefined).scenario;
+    return writeScenario(folder, scenario, { durationS: fixedTime ? PRETIMED_DEMAND_S : undefined })
+      .scenario;
   }
   if (kind === 'generated map') return generateMap(folder, name);
   const source = join(data, kind === 'map' ? 'maps' : 'scenarios', name);
