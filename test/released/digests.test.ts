@@ -33,6 +33,7 @@ test.each([
     '030498f',
     '7eb4491',
     '3d23667',
+    'abded2e',
   ].flatMap((release) => [
     {
       release,

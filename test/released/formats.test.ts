@@ -40,14 +40,12 @@ const nameOf = ({ properties: { type, kind } = {} }: Alternative): string =>
 const formsOf = (schema: Alternative): readonly Alternative[] =>
   schema.anyOf?.flatMap(formsOf) ?? [schema];
 
-const rows = Object.entries({ '0.1': first, [PREVIOUS_RELEASE.version]: previous })
-  .flatMap(([release, schemas]) =>
+const rows = Object.entries({ '0.1': first, [PREVIOUS_RELEASE.version]: previous }).flatMap(
+  ([release, schemas]) =>
     Object.entries(schemas).flatMap(([name, schema]) =>
       formsOf(schema).map((form) => ({ release, name, label: nameOf(form) || 'a file', form })),
     ),
-  )
-  // Release 0.10.0 sends this message only to a leader of 0.3.0.
-  .filter(({ label }) => label !== 'merge.offer');
+);
 
 const currentValidators = new Map(
   Object.keys(previous).map((name) => {

@@ -46,7 +46,7 @@ describe('key files', { tags: ['posix'] }, () => {
     expect(verify(open('town'), open('ann'))).toMatchObject({ limits: { commands: ['order'] } });
   });
 
-  test.each(['b24fcc5', '3d23667'])(
+  test.each(['b24fcc5', '3d23667', 'abded2e'])(
     'the holders’ keys of %s keep their roles, and a stored revocation holds',
     (release) => {
       const { open } = unpack(release, 'holders');

@@ -20,6 +20,7 @@ export const RELEASES = [
   { release: '030498f', entries: 25, plan: 'progression' },
   { release: '7eb4491', entries: 31, plan: 'progression' },
   { release: '3d23667', entries: 15, plan: 'progression' },
+  { release: 'abded2e', entries: 21, plan: 'progression' },
 ] as const;
 
 export const releasedFile = (release: string, name: string): string => join(FOLDER, release, name);

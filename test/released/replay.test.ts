@@ -1,6 +1,6 @@
 /**
- * Replays stored logs, and compares the state after every entry with the one that the reducer of
- * 0.10.0 computed. A difference would split the replicas during an upgrade, or change what a store
+ * Replays stored logs, and compares the state after every entry with the one that a released
+ * reducer computed. A difference would split the replicas during an upgrade, or change what a store
  * means. Never record the digests again: correct the reducer.
  */
 import { readFileSync } from 'node:fs';

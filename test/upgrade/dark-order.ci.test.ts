@@ -1,4 +1,7 @@
-/** Upgrades a district from the previous release while a crew works in a dark intersection. */
+/**
+ * Upgrades a district from the previous release while a crew works in a dark intersection. It has
+ * seed peers and a key for each holder, whereas `rolling-upgrade` has multicast and shared keys.
+ */
 import { test } from 'vitest';
 import { relaxedTiming } from '../e2e/crossroads.ts';
 import { hasPreviousRelease } from '../e2e/previous-release.ts';
@@ -14,6 +17,7 @@ test.skipIf(!hasPreviousRelease())(
   async ({ expect, onTestFinished }) => {
     const district = new MixedDistrict(discoveryPort(0), 'holders');
     onTestFinished(() => district.sandbox.clear());
+    district.networkOptions = ['--peers', '127.0.0.1'];
     district.sandbox.file('town.json', { ...district.file, timing: relaxedTiming });
     await district.createKeys('previous');
     for (const host of HOSTS) district.startDriver(host, 'previous');

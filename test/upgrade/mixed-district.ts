@@ -26,7 +26,7 @@ export class MixedDistrict {
 
   constructor(port: number, keys: KeyKind = 'shared') {
     this.#keys = keys;
-    // Without a stated display, 0.10.0 flashes amber to both roads.
+    // Flashing amber tells an order from a fault.
     const town = withAmberFlash(crossroads(HOSTS.length, port, `upgrade-${port}`));
     this.file = { ...town, expect: HOSTS.length };
     this.sandbox.file('town.json', this.file);
@@ -105,8 +105,8 @@ export class MixedDistrict {
     );
   }
 
-  async status(): Promise<DistrictStatus> {
-    const text = await this.run('current', 'status --json --for 2');
+  async status(build: Release = 'current'): Promise<DistrictStatus> {
+    const text = await this.run(build, 'status --json --for 2');
     return JSON.parse(text.slice(text.indexOf('{'), text.lastIndexOf('}') + 1));
   }
 

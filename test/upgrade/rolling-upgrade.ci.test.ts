@@ -1,6 +1,6 @@
 /**
  * Upgrades a running district from the previous release, one cabinet at a time. While it is mixed,
- * clients of both releases give commands, and a leader of each release merges a cluster of the other.
+ * a leader of each release takes commands from a client of the other, and merges a cluster of the other.
  */
 import { test } from 'vitest';
 import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
@@ -17,8 +17,13 @@ test.skipIf(!hasPreviousRelease())(
   async ({ expect, onTestFinished }) => {
     const district = new MixedDistrict(discoveryPort(0));
     onTestFinished(() => district.sandbox.clear());
+    // `greenwave change` refuses an amber below the statutory one.
+    const intersections = district.file.intersections.map((one) => ({
+      ...one,
+      statutoryAmberS: 1,
+    }));
     // A leader must not change by itself, because the test needs one of each release.
-    const file = { ...district.file, timing: relaxedTiming };
+    const file = { ...district.file, intersections, timing: relaxedTiming };
     district.sandbox.file('town.json', file);
     district.sandbox.file('apart.json', {
       ...file,
@@ -27,8 +32,8 @@ test.skipIf(!hasPreviousRelease())(
     });
     await district.createKeys('previous');
 
-    const give = async (build: Release, words: string) =>
-      expect(await district.run(build, words), `${build}: ${words}`).toMatch(/^0 /);
+    const give = async (build: Release, words: string, expected = /^0 /) =>
+      expect(await district.run(build, words), `${build}: ${words}`).toMatch(expected);
     /** Waits until all three nodes vote in one cluster, and returns the host of its leader. */
     const awaitLeader = async (): Promise<number> => {
       const readClusters = async () => (await district.status()).groups;
@@ -36,22 +41,30 @@ test.skipIf(!hasPreviousRelease())(
       return Number((await readClusters())[0]?.leader?.slice(1));
     };
 
-    const giveCommands = async (target: number) => {
-      const x = `x${target}`;
-      for (const build of ['current', 'previous'] as const) {
-        const [order, group] = build === 'current' ? ['dark', 'EW'] : ['flash', 'NS'];
-        for (const words of [
-          `order ${x} ${order}`,
-          `order ${x} normal`,
-          `plan ${district.writePlan()}`,
-          `preempt ${x} ${group} --for 8`,
-        ])
-          await give(build, words);
-      }
+    const awaitReplication = async () => {
       const committed = Math.max(...district.appliedIndexes());
       await expect
         .poll(() => Math.min(...district.appliedIndexes()), POLLING)
         .toBeGreaterThanOrEqual(committed);
+    };
+
+    const giveCommands = async (build: Release, target: number) => {
+      const x = `x${target}`;
+      for (const words of [
+        `preempt ${x} NS`,
+        `preempt ${x} NS --clear`,
+        `priority ${x} EW`,
+        `plan ${district.writePlan()}`,
+        'timetable --from-file',
+        `change ${x}`,
+        `order ${x} flash --for 1m --by ann`,
+      ])
+        await give(build, words);
+      await give(build, `order ${x} dark --by ${build}`, /^0 .*replaces/s);
+      await give(build, `preempt ${x} NS --for 20`, /^1 .*under the order/s);
+      await give(build, 'history', new RegExp(`^0 .*${build}`, 's'));
+      await give(build, `order ${x} normal`);
+      await awaitReplication();
     };
 
     /**
@@ -91,15 +104,25 @@ test.skipIf(!hasPreviousRelease())(
     const [first = 0, second = 0] = HOSTS.filter((host) => host !== oldLeader);
 
     await district.upgrade(first, { withDriver: false });
-    await giveCommands(first);
+    await giveCommands('current', first);
     expect(await mergeBoard(second, 'current', first)).toBe(oldLeader);
 
     // Only nodes of this release remain to lead, and the one that moves runs the previous release.
     expect(await mergeBoard(oldLeader, 'previous', second)).not.toBe(oldLeader);
-    await giveCommands(oldLeader);
+    await giveCommands('previous', oldLeader);
 
-    for (const host of HOSTS) await district.upgrade(host, { withDriver: true });
-    await giveCommands(first);
+    // Both releases see the alarm of a node of either release.
+    for (const host of [first, oldLeader]) {
+      district.drivers.get(host)?.at(-1)?.signal('SIGTERM');
+      for (const build of ['previous', 'current'] as const)
+        await expect
+          .poll(async () => (await district.status(build)).alarms, POLLING)
+          .toMatchObject([{ alarm: 'lampsLost', nodes: [`n${host}`] }]);
+      await district.upgrade(host, { withDriver: true });
+    }
+    await district.upgrade(second, { withDriver: true });
+    await give('current', `plan ${district.writePlan()}`);
+    await awaitReplication();
 
     const { groups, alarms } = await district.status();
     expect([groups.map(({ view }) => view), alarms]).toEqual([[['n1', 'n2', 'n3']], []]);
@@ -109,5 +132,6 @@ test.skipIf(!hasPreviousRelease())(
     }
     expect(checker.verdict().unsafe).toEqual([]);
     expect(checker.verdict().lines).toBeGreaterThan(300);
+    await give('previous', 'retire x3');
   },
 );

@@ -12,7 +12,7 @@ const ROOT = resolvePackagePath('./');
 const BUILDS = join(ROOT, '.releases');
 
 /** The only release that this one runs beside. The commit also names its folder of fixtures. */
-export const PREVIOUS_RELEASE = { version: '0.10.0', commit: '3d23667' } as const;
+export const PREVIOUS_RELEASE = { version: '0.11.0', commit: 'abded2e' } as const;
 
 /** Returns the full commit id, or undefined if the history lacks it, as a shallow clone's does. */
 export const findCommit = (revision: string): string | undefined => {
