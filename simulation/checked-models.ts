@@ -1,4 +1,4 @@
-/** The models of `greenwave check`, in its order. The sweep runs the same list. */
+/** The models of `greenwave check`, in its order. Its test runs the same list. */
 import type { Model } from './model-checker/model.ts';
 import { models as clusterModels } from './model-checker/models/all-models.ts';
 import { type TimingModel, timingModels } from './timing-check/timing-model.ts';

@@ -1,6 +1,6 @@
 /**
- * Setup file of the `reference` test project. It replaces `compiled` with the identity function, so
- * that simulations and the model checker run on XState's own interpreter.
+ * The tests in `simulation/reference` import this first. It replaces `compiled` with the identity
+ * function, so that simulations and the model checker run on XState's own interpreter.
  * `interpreter-choice.test.ts` verifies that the replacement takes effect.
  */
 import { vi } from 'vitest';

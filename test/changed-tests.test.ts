@@ -7,7 +7,6 @@ const sources = Object.entries({
   'a/replica.ts': "import { x } from './log.ts';",
   'test/replica.test.ts': "import { y } from '../a/replica.ts';",
   'test/replica.ci.test.ts': "import { y } from '../a/replica.ts';",
-  'test/replica.sweep.test.ts': "import { y } from '../a/replica.ts';",
   'test/types.test.ts': "import type { Log } from '../a/log.ts';",
   'test/lazy.test.ts': "await import('../a/log.ts');",
 }).map(([path, code]) => ({ path, folder: '', text: code, code, bare: code }));

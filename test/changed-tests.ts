@@ -1,9 +1,6 @@
 /** Selects the tests that changed files reach through imports. */
 import { type Import, importsOf, type Source } from './source-text.ts';
 
-/** The sweep repeats the other tiers' checks for hours, with further seeds and larger bounds. */
-const TEST = /(?<!\.sweep)\.test\.ts$/;
-
 /** Returns the paths of the tests that are in `changed`, or that load a file in it. */
 export const selectChangedTests = (
   sources: readonly Source[],
@@ -16,5 +13,7 @@ export const selectChangedTests = (
   const reached = new Set(changed);
   // A set also visits the elements that are added during the iteration.
   for (const file of reached) for (const { from } of importers.get(file) ?? []) reached.add(from);
-  return sources.map(({ path }) => path).filter((path) => reached.has(path) && TEST.test(path));
+  return sources
+    .map(({ path }) => path)
+    .filter((path) => reached.has(path) && path.endsWith('.test.ts'));
 };

@@ -141,8 +141,7 @@ test('npm scripts use nothing that cmd.exe lacks', () => {
   const unportable = Object.entries<string>(scripts).filter(([, script]) =>
     /['$;]|\/dev\/|(^|[&|] )(sh |rm |cp |\w+=)/.test(script.replaceAll(/"[^"]*"/g, '')),
   );
-  // That test needs Linux anyway.
-  expect(unportable.map(([name]) => name)).toEqual(['test:interop']);
+  expect(unportable.map(([name]) => name)).toEqual([]);
 });
 
 test('a failed replacement changes no file, leaves no draft and names the file', () => {

@@ -1,6 +1,6 @@
 /**
  * A Vitest reporter that appends a line to a file as soon as a test file has finished, so that the
- * lines survive an interruption. `.ci/stages.sh` lists the slowest files from them, and selects the
+ * lines survive an interruption. `.ci/run` lists the slowest files from them, and selects the
  * files of a repeated run.
  *
  * The columns are the path, the result, the project, the elapsed seconds and the processor seconds.

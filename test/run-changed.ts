@@ -1,6 +1,6 @@
 /**
- * `npm run test:changed [REVISION]`: runs the tests that the changes since a revision reach: the
- * quick ones, and those of CI that run in virtual time.
+ * `npm run test:changed [REVISION]`: runs the tests that the changes since a revision reach, if
+ * they need only Node.js.
  * `vitest related` would spend half a minute on the selection, because it transforms every module.
  */
 import { spawnSync } from 'node:child_process';
@@ -26,6 +26,5 @@ const changed = [
 const sources = [...Object.keys(LAYERS), 'test'].flatMap(readFolder);
 const tests = selectChangedTests(sources, changed);
 console.log(`Changed files since ${revision}: ${changed.length}. Tests reached: ${tests.length}.`);
-const project = ['quick:*', 'ci:virtual', 'ci:mocks', 'ci:reference'];
 if (tests.length > 0)
-  await startVitest('test', tests, { run: true, project, passWithNoTests: true });
+  await startVitest('test', tests, { run: true, project: ['node*'], passWithNoTests: true });

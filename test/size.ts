@@ -6,3 +6,7 @@
 /** Chooses by `TEST_SIZE`. The test must still be able to fail with `small`. */
 export const sized = <Size>(small: Size, full: Size): Size =>
   process.env['TEST_SIZE'] === 'full' ? full : small;
+
+/** Returns `count` consecutive seeds. */
+export const listSeeds = (first: number, count: number): number[] =>
+  Array.from({ length: count }, (_, k) => first + k);

@@ -346,7 +346,7 @@ describe('every file', () => {
 
   test('has a kebab-case name that is not generic', () => {
     const misnamed = all.filter(({ path }) => {
-      const name = basename(path).replace(/((\.ci|\.sweep)?\.test)?\.tsx?$/, '');
+      const name = basename(path).replace(/((\.ci)?\.test)?\.tsx?$/, '');
       return (
         !/^[a-z0-9]+(-[a-z0-9]+)*$/.test(name) ||
         ['index', 'utils', 'util', 'helpers', 'helper', 'common', 'types', 'misc'].includes(name)

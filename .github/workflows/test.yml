@@ -1,5 +1,5 @@
 # Runs the README's commands on each system, and the stages of `.ci/run` side by side on Debian.
-# The sweep runs every week.
+# The weekly run, and one that is started by hand, run those stages at full size.
 name: Test
 
 on:
@@ -52,13 +52,15 @@ jobs:
       fail-fast: false
       matrix:
         stages:
-          [source quick, programs, network, virtual, upgrade sockets, processes, browser, alone]
+          [source quick oldest, programs, network, virtual, processes, browser, rotation, alone]
     runs-on: ubuntu-latest
     container:
       image: node:26-bookworm
       # The tests create network namespaces and mount file systems.
       options: --privileged --init
-    timeout-minutes: 60
+    timeout-minutes: 360
+    env:
+      TEST_SIZE: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 'full' || 'small' }}
     steps:
       - uses: actions/checkout@v5
         with:
@@ -67,22 +69,3 @@ jobs:
           persist-credentials: false
       - run: git config --global --add safe.directory '*'
       - run: .ci/run install ${{ matrix.stages }}
-
-  sweep:
-    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
-    strategy:
-      fail-fast: false
-      matrix:
-        part: [1, 2, 3, 4, 5, 6]
-    runs-on: ubuntu-latest
-    container:
-      image: node:26-bookworm
-      options: --privileged --init
-    timeout-minutes: 120
-    steps:
-      - uses: actions/checkout@v5
-        with:
-          fetch-depth: 0
-          persist-credentials: false
-      - run: git config --global --add safe.directory '*'
-      - run: .ci/sweep install ${{ matrix.part }}

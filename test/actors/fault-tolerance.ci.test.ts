@@ -1,5 +1,6 @@
 /** Tests that broken links between followers are reported, and lower the promised tolerance. */
 import { expect, test } from 'vitest';
+import { listSeeds, sized } from '../size.ts';
 import { expectPromisedTolerance, startDistrict } from './fault-tolerance.ts';
 
 test.each([
@@ -40,6 +41,9 @@ test.each([
   [3, 54],
   [5, 58],
   [5, 1],
+  ...[3, 4, 5].flatMap((count) =>
+    listSeeds(100, sized(0, 30)).map((seed): [number, number] => [count, seed]),
+  ),
 ])('%i nodes survive the promised failures with the blocked links of seed %i', (count, seed) =>
   expectPromisedTolerance(count, seed),
 );

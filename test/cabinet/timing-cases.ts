@@ -1,6 +1,6 @@
 /**
  * Cases for the optional timing rules of the lamp driver. `timing-rules.test.ts` runs them on the
- * real driver, and `timing-sabotage.sweep.test.ts` on drivers from which one rule was removed.
+ * real driver, and `timing-sabotage.ci.test.ts` on drivers from which one rule was removed.
  */
 import type { createDriver } from '../../cabinet/driver.ts';
 import type { Group, Intersection } from '../../protocol/district/district.ts';

@@ -24,8 +24,8 @@ test('the table covers the three chapters', () => {
 
 test.each(rows.filter((row) => row[1] !== 'None'))('%s has its test', (...row) => {
   const [, file, name] = /^`(.+)`: "(.+)"$/.exec(row[1] ?? '') ?? [];
-  const texts = ['', '.ci', '.sweep']
-    .map((tier) => join(ROOT, `test/${file}${tier}.test.ts`))
+  const texts = ['', '.ci']
+    .map((suffix) => join(ROOT, `test/${file}${suffix}.test.ts`))
     .filter((path) => existsSync(path))
     .map((path) => readFileSync(path, 'utf8'));
   expect(texts.some((text) => text.includes(`'${name}'`))).toBe(true);

@@ -1,6 +1,6 @@
 /**
  * Runs the `greenwave` commands of README.md on bundled inputs, and those commands of the pages on
- * preemption and priority that `examples.sweep.test.ts` does not run.
+ * preemption and priority that `examples.ci.test.ts` does not run.
  */
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';

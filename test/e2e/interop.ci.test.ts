@@ -1,6 +1,5 @@
 /**
- * A Python node that shares no code with Greenwave joins a Greenwave district. `npm run
- * test:interop` keeps it in the cluster for a minute.
+ * A Python node that shares no code with Greenwave joins a Greenwave district.
  */
 
 import { type ChildProcess, spawn } from 'node:child_process';
@@ -10,13 +9,14 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { Command } from '../../protocol/cluster/log-commands.ts';
 import { discoveryDefault, lan } from '../../protocol/district/timing.ts';
+import { sized } from '../size.ts';
 import { waitForExit } from '../wait-for-exit.ts';
 import { crossroads } from './crossroads.ts';
 import { opensTerm, startDistrict, viewOf, waitForPeers } from './district.ts';
 import { discoveryPort, type Process, Sandbox } from './processes.ts';
 
 const python = fileURLToPath(new URL('../interop/node.py', import.meta.url));
-const STAY_MS = Number(process.env['INTEROP_STAY_S'] ?? 8) * 1000;
+const STAY_MS = sized(8_000, 60_000);
 
 interface PythonEvent {
   readonly what: string;

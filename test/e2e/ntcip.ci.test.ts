@@ -1,6 +1,5 @@
 /**
  * Runs `greenwave ntcip` as a real process against the virtual controller's SNMP agent.
- * GREENWAVE_NTCIP_ROUNDS sets how often each fault is injected.
  */
 import { execFile, spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
@@ -27,9 +26,11 @@ import {
   SYSTEM_PATTERN,
 } from '../gateways/ntcip/cabinet-setup.ts';
 import { nextPort } from '../ports.ts';
+import { sized } from '../size.ts';
 import { type Process, Sandbox } from './processes.ts';
 
-const ROUNDS = Number(process.env['GREENWAVE_NTCIP_ROUNDS'] ?? 1);
+/** How often each fault is injected. */
+const ROUNDS = sized(1, 5);
 const BACKUP_TIME_S = 3;
 const START_MS = 60_000;
 

@@ -11,6 +11,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { PREVIOUS_RELEASE } from '../../tools/releases/previous-release.ts';
 import { PROGRAM } from '../program.ts';
 import { releasedFile, unpackKeys } from '../released/releases.ts';
+import { sized } from '../size.ts';
 import { ROOT } from '../source-text.ts';
 import { discoveryPort, Sandbox } from './processes.ts';
 import { expectResumedFlash, resume, samePlanAt, unpackStores } from './released-stores.ts';
@@ -41,6 +42,19 @@ describe('earlier releases', () => {
     const { firstPlans } = await resume(sandbox, { release: '98450e7', file, count: 6 });
     expect(firstPlans).toEqual(samePlanAt(['n1', 'n2', 'n3', 'n4', 'n5', 'n6'], 'kept-by-98450e7'));
   });
+
+  test.each(
+    [
+      { release: '29cc434', plan: 'progression+1' },
+      { release: '9f78aa0', plan: 'progression.t1.2', district: 'arterial-changed.json' },
+      { release: 'b24fcc5', plan: 'progression' },
+      { release: '9414486', plan: 'progression' },
+      { release: 'ca671f8', plan: 'progression' },
+    ].slice(0, sized(1, Infinity)),
+  )(
+    'a district resumes from the stores of $release with its plan and its flash override',
+    (stored) => expectResumedFlash(sandbox, stored),
+  );
 
   test('a district resumes from the stores of the previous release with its plan and its flash override', () =>
     expectResumedFlash(sandbox, { release: PREVIOUS_RELEASE.commit, plan: 'progression' }));

@@ -1,4 +1,4 @@
-/** The quick tier's run of real nodes. It needs no signals, so it also runs on Windows. */
+/** The run of real nodes in `npm test`. It needs no signals, so it also runs on Windows. */
 import { expect, onTestFinished, test } from 'vitest';
 import { crossroads } from './crossroads.ts';
 import { discoveryPort, Sandbox } from './processes.ts';

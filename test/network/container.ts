@@ -19,7 +19,7 @@ import { promisify } from 'node:util';
 import { vi } from 'vitest';
 import { ROOT } from '../source-text.ts';
 
-/** `.ci/sweep` creates this root file system with debootstrap. */
+/** `.ci/run container` creates this root file system with debootstrap. */
 const DEBIAN = join(ROOT, '.ci/tools/debian');
 const NSPAWN_OPTIONS = ['--quiet', '--private-network', '--register=no', '--keep-unit'];
 const PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin';
@@ -48,7 +48,7 @@ const execute = promisify(execFile);
 export const findMissingForContainer = (): string[] => {
   if (process.platform !== 'linux') return ['Linux'];
   if (process.getuid?.() !== 0) return ['root (run the tests as root)'];
-  if (!existsSync(DEBIAN)) return [`a Debian root in ${DEBIAN} (.ci/sweep 6 creates it)`];
+  if (!existsSync(DEBIAN)) return [`a Debian root in ${DEBIAN} (.ci/run container creates it)`];
   const args = [
     ...NSPAWN_OPTIONS,
     '--read-only',

@@ -5,7 +5,7 @@
 import { afterAll, beforeAll, describe, test } from 'vitest';
 import { districtVariants } from './districts.ts';
 import { isSkipped, missingForHosts } from './prerequisites.ts';
-import { SEED, selectRounds } from './rounds.ts';
+import { ROUNDS, SEED } from './rounds.ts';
 import { Testbed } from './testbed.ts';
 
 /** Base timeout of a scenario. Each wait within a scenario also has its own timeout. */
@@ -23,9 +23,8 @@ export const scenarios = (
   names: readonly string[],
   define: (options: ScenarioOptions) => void,
 ): void => {
-  const roundsByVariant = selectRounds();
   const rows = names.flatMap((name) => {
-    const [kind, rounds] = [districtVariants[name], roundsByVariant[name]];
+    const [kind, rounds] = [districtVariants[name], ROUNDS[name]];
     return kind && rounds ? [{ kind, rounds, name: kind.name }] : [];
   });
   describe.skipIf(isSkipped(title, missingForHosts)).each(rows)(

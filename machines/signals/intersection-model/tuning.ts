@@ -4,7 +4,7 @@
  * on them. Clearance times, waiting limits, alarm thresholds, buffer limits and timer margins stay
  * beside their code.
  *
- * After a change, run `test/studies/random-towns/delay-process.sweep.test.ts`.
+ * After a change, run `test/studies/random-towns/delay-process.ci.test.ts`.
  */
 
 // Planner

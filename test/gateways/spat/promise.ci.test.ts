@@ -1,13 +1,15 @@
 /**
  * The promise about times: every change lies between the announced bounds, the bounds only narrow,
  * and all times are known in a clearance and under fixed control. All runs cross the change of the
- * hour. `promise.sweep.test.ts` runs more seeds.
+ * hour.
  */
-import { expect, it } from 'vitest';
-import type { Control } from '../../../protocol/district/district.ts';
+import { describe, expect, it } from 'vitest';
+import { CONTROLS, type Control } from '../../../protocol/district/district.ts';
+import { readDistrict, shippedDistrict } from '../../../runtime/files/district-file.ts';
 import { createSharedDistrict } from '../../../simulation/district/shared-district.ts';
 import { timed } from '../../machines/signals/shared-intersection/timed-intersection.ts';
 import { drawRingLayout } from '../../machines/signals/signal-control/random-rings.ts';
+import { listSeeds, sized } from '../../size.ts';
 import { judgeDistrict } from './district-promise.ts';
 import { judgeRandomRun } from './random-promise.ts';
 
@@ -30,11 +32,13 @@ it.each<[Control, number, number, string]>([
   expect(counts.movements).toBeGreaterThan(500);
 });
 
-it.each([2, 5])('holds at a free signal with rings (seed %i)', (seed) => {
-  const layout = drawRingLayout(seed);
-  const run = judgeRandomRun({ seed, control: 'actuated', lengthS: 150, layout });
-  expect(run.violations).toEqual([]);
-  expect(run.hasSensors).toBe(true);
+it('holds at free signals with rings', () => {
+  const runs = sized([2, 5], listSeeds(1, 20)).map((seed) => ({
+    seed,
+    ...judgeRandomRun({ seed, control: 'actuated', lengthS: 150, layout: drawRingLayout(seed) }),
+  }));
+  for (const { seed, violations } of runs) expect(violations, `seed ${seed}`).toEqual([]);
+  expect(runs.filter(({ hasSensors }) => hasSensors).length).toBeGreaterThan(1);
 });
 
 it('holds again after a preemption', () => {
@@ -49,4 +53,31 @@ it('holds at a shared intersection with a push button', async () => {
   const [judge] = await judgeDistrict(district, { seed: 1, lengthS: 200 });
   expect(judge?.violations).toEqual([]);
   expect(judge?.counts.changes).toBeGreaterThan(20);
+});
+
+const SEEDS = listSeeds(1, sized(1, 20));
+
+describe.each(CONTROLS)('under %s control', (control) => {
+  it.each(SEEDS)('the promise holds at random intersection %i', (seed) => {
+    expect(judgeRandomRun({ seed, control, lengthS: 250 }).violations).toEqual([]);
+  });
+});
+
+const arterial = readDistrict(shippedDistrict);
+const mixed = arterial.intersections.map((one, k) => ({
+  ...one,
+  control: CONTROLS[k] ?? 'coordinated',
+}));
+
+it.each([
+  ['the arterial with every control', { ...arterial, intersections: mixed }],
+  ['shared intersections', createSharedDistrict([2, 3])],
+])('the promise holds in %s', async (_, district) => {
+  for (const { violations, counts } of await judgeDistrict(district, {
+    seed: 2,
+    lengthS: sized(200, 420),
+  })) {
+    expect(violations).toEqual([]);
+    expect(counts.changes).toBeGreaterThan(20);
+  }
 });

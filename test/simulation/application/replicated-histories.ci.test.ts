@@ -1,10 +1,14 @@
-/** Checks a few seeds for linearizability, and that the check finds planted faults. */
+/** Checks seeded histories for linearizability, and that the check finds planted faults. */
 import { expect, test } from 'vitest';
 import { readResponse } from '../../runtime/replicated-actor/counter-and-queue.ts';
 import { checkSeeds, perform } from '../../runtime/replicated-actor/seeded-histories.ts';
+import { listSeeds, sized } from '../../size.ts';
 
-test('the histories of a counter and a queue are linearizable under faults', () =>
-  checkSeeds([1, 2, 3, 4]));
+test(
+  'the histories of a counter and a queue are linearizable under faults',
+  { timeout: 3_600_000 },
+  () => checkSeeds(listSeeds(1, sized(4, 500))),
+);
 
 const FAULTS: Record<string, typeof perform> = {
   'lost update': async (member, request) => {

@@ -1,5 +1,6 @@
-/** Runs the fixed scenarios of members that come and go, each at three delays. */
+/** Runs the fixed scenarios of members that come and go, each at several delays. */
 import { test } from 'vitest';
+import { sized } from '../../size.ts';
 import { listCases } from './scenarios.ts';
 
-test.each(listCases(3))('$name (after $delayMs ms)', ({ run, delayMs }) => run(delayMs));
+test.each(listCases(sized(3, 60)))('$name (after $delayMs ms)', ({ run, delayMs }) => run(delayMs));

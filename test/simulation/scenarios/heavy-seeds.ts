@@ -1,4 +1,4 @@
-/** Seeded simulations with heavy faults, which CI and the sweep run with different seeds. */
+/** Seeded simulations with heavy faults. */
 
 import { expect } from 'vitest';
 import { simulate } from '../../../simulation/scenarios/run-seed.ts';

@@ -1,5 +1,7 @@
 /** Mixes revocations with partitions, merges, recoveries and replaced boards, in virtual time. */
 import { expect, test } from 'vitest';
+import { generateIncidents } from '../../../simulation/scenarios/incident-run.ts';
+import { listSeeds, sized } from '../../size.ts';
 import { runRevocations, SeededKeyring } from './revocation-field.ts';
 
 // In seed 23, an unsigned order from a bench outranks a signed one when a board is replaced.
@@ -12,6 +14,15 @@ test.each([
   expect(violations).toEqual([]);
   expect(Object.values(counts)).not.toContain(0);
 });
+
+test.each(listSeeds(10, sized(1, 40)))(
+  'a revoked key survives no random incident (seed %i)',
+  async (seed) => {
+    const incidents = generateIncidents({ seed, nodes: 3, durationMs: 135_000, faults: 'none' });
+    const run = { seed, nodes: 3 + (seed % 2), kinds: incidents.map(({ kind }) => kind) };
+    expect((await runRevocations(run)).violations).toEqual([]);
+  },
+);
 
 /** Accepts the messages of revoked keys. */
 class LenientKeyring extends SeededKeyring {

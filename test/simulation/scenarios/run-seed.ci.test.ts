@@ -7,16 +7,18 @@ import { generateSchedule } from '../../../simulation/scenarios/fault-schedule.t
 import { generateFaults, simulate } from '../../../simulation/scenarios/run-seed.ts';
 import { sumOutcomes } from '../../../simulation/scenarios/run-totals.ts';
 import { shrink } from '../../../simulation/scenarios/shrink.ts';
+import { listSeeds, sized } from '../../size.ts';
 import { MINUTE_MS, runApart, runHeavy } from './heavy-seeds.ts';
 
-test.each([1, 2])(
+test.each(listSeeds(1, sized(2, 8)))(
   'seed %i violates no invariant with five nodes and three minutes of heavy faults',
   (seed) => runHeavy(seed),
 );
-test.each([9])('seed %i violates no invariant under heavy faults without multicast', (seed) =>
-  runHeavy(seed, { seedPeers: true }),
+test.each(listSeeds(9, sized(1, 5)))(
+  'seed %i violates no invariant under heavy faults without multicast',
+  (seed) => runHeavy(seed, { seedPeers: true }),
 );
-test.each([1])(
+test.each(listSeeds(1, sized(1, 3)))(
   'seed %i ends with one cluster when six nodes bootstrap separately under heavy faults',
   runApart,
 );

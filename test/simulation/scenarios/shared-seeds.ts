@@ -1,4 +1,4 @@
-/** A seeded simulation of shared intersections, which CI and the sweep run with different seeds. */
+/** A seeded simulation of shared intersections. */
 import { expect } from 'vitest';
 import { simulate } from '../../../simulation/scenarios/run-seed.ts';
 

@@ -1,4 +1,4 @@
-/** Feeds a few seeded mutations to the parsers of keys. `fuzz.sweep.test.ts` feeds many more. */
+/** Feeds a few seeded mutations to the parsers of keys. `fuzz.ci.test.ts` feeds many more. */
 import { expect, test } from 'vitest';
 import { createRandom, mutateInput } from '../../../tools/fuzz/byte-mutator.ts';
 import { keyTargets } from '../../../tools/fuzz/key-targets.ts';

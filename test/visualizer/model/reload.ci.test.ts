@@ -1,6 +1,9 @@
-/** Tests that a view is a function of the journal. The sweep tries more seeds. */
+/** Tests that a view is a function of the journal. */
 import { test } from 'vitest';
+import { listSeeds, sized } from '../../size.ts';
 import { expectSameAfterReload } from './reloaded-page.ts';
 
-test('a reloaded page shows what the live one shows, after 10 and after 18 minutes with faults', () =>
-  expectSameAfterReload(1));
+test.each(listSeeds(1, sized(1, 7)))(
+  'a reloaded page shows what the live one shows, after 10 and after 18 minutes with faults (seed %i)',
+  (seed) => expectSameAfterReload(seed),
+);

@@ -1,4 +1,4 @@
-/** A seeded simulation of a district in a city, which CI and the sweep run with different seeds. */
+/** A seeded simulation of a district in a city. */
 import { expect } from 'vitest';
 import { simulateDistrictInCity } from '../../../../gateways/city/scenarios/district-in-city.ts';
 

@@ -5,9 +5,10 @@
 import { expect, test } from 'vitest';
 import { simulateDistrictInCity } from '../../../../gateways/city/scenarios/district-in-city.ts';
 import type { JournalLine } from '../../../../protocol/journal/journal.ts';
+import { listSeeds, sized } from '../../../size.ts';
 import { MINUTE_MS, runSeed } from './city-seeds.ts';
 
-test.each([1])(
+test.each(listSeeds(1, sized(1, 9)))(
   'seed %i: the control centre receives every event once while nodes, gateways and servers fail',
   runSeed,
 );

@@ -1,4 +1,4 @@
-/** Samples of the handovers that `handover.sweep.test.ts` tries at every second of the cycle. */
+/** Samples of the handovers that `handover.ci.test.ts` tries throughout the cycle. */
 import { describe, expect, test } from 'vitest';
 import { isGreen } from '../../../../protocol/cabinet/lamp.ts';
 import { listAllReds } from '../../../../simulation/timing-check/rules-oracle.ts';

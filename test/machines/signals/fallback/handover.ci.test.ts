@@ -1,5 +1,6 @@
 /** Both handovers throughout the cycle and in loops, with the real stage controller and lamp driver. */
 import { describe, expect, test } from 'vitest';
+import { sized } from '../../../size.ts';
 import {
   LAYOUTS,
   listProblems,
@@ -12,8 +13,8 @@ import {
 describe.each(Object.entries(LAYOUTS))('%s', (_, createLayout) => {
   const layout = createLayout();
 
-  test.each(OUTAGES)('keeps its traffic moving after a %s at every tenth second', (outage) => {
-    expect(sweepCycle(layout, outage, 10)).toEqual([]);
+  test.each(OUTAGES)('keeps its traffic moving after a %s throughout the cycle', (outage) => {
+    expect(sweepCycle(layout, outage, sized(10, 1))).toEqual([]);
   });
 
   test.each([

@@ -8,14 +8,25 @@ import {
 } from '../../../../protocol/district/sequence-limit.ts';
 import { listGreens } from '../../../../simulation/timing-check/rules-oracle.ts';
 import { TestBench } from '../../../../simulation/timing-check/test-bench.ts';
+import { listSeeds, sized } from '../../../size.ts';
 import { runJoinedLight } from './cycling-run.ts';
 import { fromStages, vehicles } from './dual-ring.ts';
 import { plan } from './two-stage-intersection.ts';
 
-test.each([6, 17, 28, 59, 264])(
+test.each(sized([6, 17, 28, 59, 264], listSeeds(0, 300)))(
   'the generated light of seed %d cycles within its waiting limit',
   (seed) => {
     expect(runJoinedLight(seed).failures).toEqual([]);
+  },
+);
+
+/** With this seed, a button is pressed after a walk that has begun and ended within a stage change. */
+const LOST_CALL_SEED = 2014;
+
+test.each([...listSeeds(0, sized(1, 60)), LOST_CALL_SEED])(
+  'the generated light of seed %d keeps its limit while it skips groups and detectors die',
+  (seed) => {
+    expect(runJoinedLight(seed, { hasDeadDetectors: true }).failures).toEqual([]);
   },
 );
 

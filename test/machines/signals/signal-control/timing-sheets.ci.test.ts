@@ -1,15 +1,26 @@
 /**
  * Property test of actuation. Signals are imported from random timing sheets and run with random
- * traffic, and an independent oracle judges their lamps by their detectors. The sweep runs more seeds.
+ * traffic, and an independent oracle judges their lamps by their detectors.
  */
 import { test } from 'vitest';
+import { listSeeds, sized } from '../../../size.ts';
 import { expectActuation, expectKeptCycle } from './timing-sheet-run.ts';
 
+/** An even seed gives a free signal, and an odd one a coordinated signal. */
+const FREE_SEEDS = sized(
+  [0, 8, 26, 34],
+  listSeeds(0, 150).map((k) => 2 * k),
+);
+const COORDINATED_SEEDS = sized(
+  [1, 3, 21],
+  FREE_SEEDS.map((seed) => seed + 1),
+);
+
 test.each([
-  ['free', [0, 8, 26, 34]],
-  ['coordinated', [1, 3, 21]],
+  ['free', FREE_SEEDS],
+  ['coordinated', COORDINATED_SEEDS],
 ])('imported %s signals behave as their timing sheets say', (_, seeds) => {
-  expectActuation(seeds, 1);
+  expectActuation(seeds, sized(1, 15));
 });
 
 test.each([
@@ -20,5 +31,5 @@ test.each([
 );
 
 test('on fast roads, adaptive control is safe and shows one amber in each cycle', () => {
-  expectKeptCycle([1, 3, 21]);
+  expectKeptCycle(COORDINATED_SEEDS);
 });

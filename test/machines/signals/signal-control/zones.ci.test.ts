@@ -1,6 +1,7 @@
 /** Tests the greens that adaptive control gives to long zones. */
 import { expect, test } from 'vitest';
 import { sumOf } from '../../../../protocol/arithmetic.ts';
+import { listSeeds, sized } from '../../../size.ts';
 import { drawZoneFaults, runZones } from './zone-run.ts';
 
 test.each([12, 25])(
@@ -33,9 +34,12 @@ test('a zone without a length keeps the greens of its moving queues, unlike one 
   expect(measureMeanGreenS(2)).toBeLessThan(0.6 * statedS);
 });
 
-test.each([0, 1, 2])('the faults of seed %d keep every wait within its limit', (seed) => {
-  const run = drawZoneFaults(seed);
-  const { longestWaitS, violations } = runZones(run);
-  expect(violations).toEqual([]);
-  expect(longestWaitS).toBeLessThanOrEqual(run.maxWaitS);
-});
+test.each(listSeeds(0, sized(3, 63)))(
+  'the faults of seed %d keep every wait within its limit',
+  (seed) => {
+    const run = drawZoneFaults(seed);
+    const { longestWaitS, violations } = runZones(run);
+    expect(violations).toEqual([]);
+    expect(longestWaitS).toBeLessThanOrEqual(run.maxWaitS);
+  },
+);

@@ -1,5 +1,5 @@
 /**
- * Tests which signal changes can be forecast and which cannot. `test/tools/forecasts.sweep.test.ts`
+ * Tests which signal changes can be forecast and which cannot. `test/tools/forecasts.ci.test.ts`
  * compares forecasts with the actual lamp changes.
  */
 import { describe, expect, test } from 'vitest';

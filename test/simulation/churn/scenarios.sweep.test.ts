@@ -1,5 +1,0 @@
-/** Runs the fixed scenarios of members that come and go, each at 60 delays. */
-import { test } from 'vitest';
-import { listCases } from './scenarios.ts';
-
-test.each(listCases(60))('$name (after $delayMs ms)', ({ run, delayMs }) => run(delayMs));
