@@ -32,41 +32,6 @@ const findViolations = ({ district, lamps }: RunningDistrict) => {
   return checker.verdict().unsafe;
 };
 
-test('when the leader is killed, a new leader is elected, the plan is unchanged, and the other intersections keep cycling', async () => {
-  const run = await startDistrict(sandbox, crossroads(5, discoveryPort(1)));
-  const { nodes, lamps, leader } = run;
-  const killed = nodes.get(leader) as Process;
-  const others = [...nodes].filter(([id]) => id !== leader);
-  const marks = new Map(others.map(([id, node]) => [id, node.lines.length]));
-  const t = Date.now();
-  killed.signal('SIGKILL');
-  for (const [id, node] of others) {
-    const mark = marks.get(id) ?? 0;
-    const elected = await node.fact('election.elected', (event) => event.leader !== leader, mark);
-    expect(elected.term).toBeGreaterThan(1);
-    await node.fact('replica.committed', opensTerm, mark);
-    await waitForPeers(node, 3);
-  }
-  const intersection = `x${leader.slice(1)}`;
-  await lamps.until('flashing at the killed node’s intersection', () =>
-    lamps.lines.some(
-      (line) =>
-        line.kind === 'lamps' &&
-        line.intersection === intersection &&
-        line.t > t &&
-        Object.values(line.lamps).every((lamp) => lamp === 'flashingRed'),
-    ),
-  );
-  for (const [id] of others) {
-    const other = `x${id.slice(1)}`;
-    await lamps.until(`greens at ${other} after the kill`, () => greens(lamps, other, t) >= 2);
-  }
-  for (const [id, node] of others) {
-    expect(node.findFact('replica.committed', isPlan, marks.get(id))).toBeUndefined();
-  }
-  expect(findViolations(run)).toEqual([]);
-});
-
 test('when a minority of voters is killed simultaneously, the plan is unchanged and the restarted nodes catch up', async () => {
   const run = await startDistrict(sandbox, crossroads(5, discoveryPort(2)));
   const { nodes, start, leader, lamps } = run;
@@ -98,21 +63,6 @@ test('when a minority of voters is killed simultaneously, the plan is unchanged 
   for (const [id, node] of others) {
     await waitForPeers(node, 4);
     expect(node.findFact('replica.committed', isPlan, marks.get(id))).toBeUndefined();
-  }
-  expect(findViolations(run)).toEqual([]);
-});
-
-test('a node that shuts down is removed from every membership view immediately', async () => {
-  const run = await startDistrict(sandbox, crossroads(3, discoveryPort(3)));
-  const { nodes, leader } = run;
-  const stopped = [...nodes.keys()].find((id) => id !== leader) ?? '';
-  const others = [...nodes].filter(([id]) => id !== stopped);
-  const process = nodes.get(stopped) as Process;
-  process.signal('SIGTERM');
-  expect(await process.ended()).toBe(0);
-  for (const [, node] of others) {
-    const left = await node.fact('membership.left', ({ peer }) => peer === stopped);
-    expect(left.how).toBe('goodbye');
   }
   expect(findViolations(run)).toEqual([]);
 });

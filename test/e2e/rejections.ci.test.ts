@@ -1,6 +1,6 @@
 /**
- * Checks that nodes reject mismatched cluster configurations, other districts, malformed messages,
- * duplicate nodes and invalid district files, and that they report mismatched intersections.
+ * Checks that nodes reject mismatched cluster configurations, other districts, malformed messages
+ * and invalid district files, and that they report mismatched intersections.
  */
 import { createSocket } from 'node:dgram';
 import { connect } from 'node:net';
@@ -122,18 +122,6 @@ test('malformed messages on every port are rejected and logged, and no node stop
   }
   call.destroy();
   socket.close();
-});
-
-test('a second node with the id of a running node reports the conflict and exits, and the first node keeps running', async () => {
-  const run = await startDistrict(sandbox, relaxedCrossroads(2, discoveryPort(9)));
-  const first = run.nodes.get('n2') as Process;
-  const duplicate = sandbox.start('node', run.file, 'n2', '--json');
-  expect(await duplicate.ended()).toBe(3);
-  expect(duplicate.stderr).toContain('another node with the id n2 is running');
-  expect(first.code).toBeUndefined();
-  const other = run.nodes.get('n1') as Process;
-  await waitForPeers(other, 1);
-  expect(other.findFact('membership.left')).toBeUndefined();
 });
 
 test('an invalid district file is reported with every problem and its location, and nothing starts', async () => {

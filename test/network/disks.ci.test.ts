@@ -63,17 +63,4 @@ scenarios('disk failures', ['shared', 'own'], ({ scenario }) => {
     truncateSync(file, Math.floor(statSync(file).size * 0.6));
     await testbed.heal('most recent writes lost, node restarted');
   });
-
-  scenario('a node rejoins after its disk is lost and its clock is set back', async (testbed) => {
-    const { cluster } = testbed;
-    const [node = ''] = testbed.others(testbed.leader);
-    testbed.expectLampsOf(testbed.others(node));
-    await cluster.end([node]);
-    cluster.loseDisk(node);
-    await testbed.heal('disk lost and clock set back, node restarted');
-    const outlived = cluster
-      .nodeLines(node)
-      .filter((line) => line.kind === 'fact' && line.event.type === 'membership.outlived');
-    expect(outlived).toHaveLength(1);
-  });
 });

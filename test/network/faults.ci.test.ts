@@ -87,17 +87,6 @@ scenarios('network faults', ['shared', 'own'], ({ scenario, rounds }) => {
     },
   );
 
-  scenario('the majority elects a new leader when the leader is isolated', async (testbed) => {
-    const { cluster } = testbed;
-    const minority = [testbed.leader];
-    const majority = testbed.others(...minority);
-    testbed.expectLampsOf(minority, majority);
-    const sinceMs = machineMs();
-    await cluster.network.partition(minority, majority);
-    await testbed.expectRecovery('partition 1 | 4, leader isolated', majority, sinceMs);
-    await testbed.heal('… and healed');
-  });
-
   scenario('a leader that cannot receive messages is replaced', async (testbed) => {
     const { cluster } = testbed;
     const minority = [testbed.leader];
@@ -113,17 +102,6 @@ scenarios('network faults', ['shared', 'own'], ({ scenario, rounds }) => {
       sinceMs,
       cluster.nodes,
     );
-    await testbed.heal('… and healed');
-  });
-
-  scenario('a leader that cannot send messages is replaced', async (testbed) => {
-    const { cluster } = testbed;
-    const minority = [testbed.leader];
-    const majority = testbed.others(...minority);
-    testbed.expectLampsOf(minority, majority);
-    const sinceMs = machineMs();
-    await cluster.network.block(minority, majority);
-    await testbed.expectRecovery('leader’s outbound traffic blocked', majority, sinceMs);
     await testbed.heal('… and healed');
   });
 

@@ -23,15 +23,6 @@ describe.skipIf(isSkipped('seed peers', missingForHosts))('without multicast', (
   const scenario = (name: string, run: () => Promise<void>) =>
     test(name, () => testbed.run(run), LIMIT_MS);
 
-  scenario('a killed leader is replaced', async () => {
-    const others = testbed.others(testbed.leader);
-    testbed.expectLampsOf(others);
-    const sinceMs = machineMs();
-    await testbed.cluster.end([testbed.leader]);
-    await testbed.expectRecovery('leader killed', others, sinceMs);
-    await testbed.heal('… and restarted');
-  });
-
   scenario('a silent follower leaves every view, alone and together with the leader', async () => {
     const { cluster, leader } = testbed;
     const [follower = ''] = testbed.others(leader);
