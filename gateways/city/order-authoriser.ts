@@ -36,8 +36,6 @@ const acknowledgementSchema = Type.Object({
   by: nameSchema,
   /** The kind of alarm. By default, all alarms of the subject are acknowledged. */
   alarm: Type.Optional(Type.String({ maxLength: 64 })),
-  /** Without this, a gateway of 0.10.0 records the acknowledgement in the history a second time. */
-  isRecorded: Type.Optional(Type.Literal(true)),
 });
 export type RemoteCommand = Command | Static<typeof acknowledgementSchema>;
 

@@ -49,8 +49,6 @@ export const querySchema = Type.Object({
     'revocations',
   ]),
   after: Type.Optional(count),
-  /** Without this, a gateway of 0.10.0 removes the audit data from the nodes' reports. */
-  acceptsAudit: Type.Optional(Type.Boolean()),
   /**
    * True if the client can sign operator commands. Set in a gateway discovery query only if the
    * client intends to send such commands.
@@ -108,8 +106,6 @@ export const responseChecks = {
       gateway: tokenSchema,
       /** The reason why the gateway would reject this client's commands. */
       objection: Type.Optional(Type.String({ maxLength: 1000 })),
-      /** Without this, a client of 0.10.0 distrusts the gateway's refusals and history. */
-      reportsOutcomes: Type.Optional(Type.Boolean()),
       /** The ids of the revocations that the gateway knows, if it has a key of its own. */
       revocations: Type.Optional(Type.Array(hashSchema, { maxItems: RECORDS_MAX })),
     }),

@@ -37,7 +37,7 @@ export interface CommandTraits<C, StateField = string> {
   readonly signature: SignatureRule | ((command: C) => SignatureRule);
   /** What a restricted key needs in order to give the command. Without it, such keys are refused. */
   readonly permission: ((command: C) => RequiredPermission | undefined) | null;
-  /** A new kind of command declares a `MemberFeature`. Null if every node of 0.10.0 can carry it out. */
+  /** A new kind of command declares a `MemberFeature`. Null if every member can carry it out. */
   readonly feature: MemberFeature<StateField> | ((command: C) => CabinetNeed | undefined) | null;
   /** Describes the command in the history, the journal and the web UI. */
   readonly text: (command: C) => string;

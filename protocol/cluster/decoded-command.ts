@@ -1,6 +1,6 @@
 /**
  * Gives each meaning of a log command its own kind. Five kinds have further meanings through
- * optional fields, because stored logs, signatures and release 0.10.0 use these forms:
+ * optional fields, because stored logs, signatures and the previous release use these forms:
  *
  * | Kind in the log    | Field          | Decoded kind         |
  * |--------------------|----------------|----------------------|

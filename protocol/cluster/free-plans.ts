@@ -1,6 +1,6 @@
 /**
  * Carries the `free` marks of a plan beside it in the log and the replicated state. Stored logs
- * hold this form, signatures cover it, and release 0.10.0 reads no other.
+ * hold this form, signatures cover it, and the previous release reads no other.
  */
 import type { Plan } from '../district/plan.ts';
 import { type Static, Type } from '../schema.ts';

@@ -3,7 +3,7 @@
  * `machines/district/commands/intersection-change.ts` contains the rules and the safety argument.
  *
  * A change is an optional field of `district.admit`, and its confirmation one of `order.ready`.
- * Stored logs hold this form, signatures cover it, and release 0.10.0 decodes no other.
+ * Stored logs hold this form, signatures cover it, and the previous release decodes no other.
  */
 import { GROUPS_MAX, idSchema } from '../district/district.ts';
 import { type Static, Type } from '../schema.ts';

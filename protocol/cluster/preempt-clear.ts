@@ -1,10 +1,9 @@
 /**
  * Two commands travel as a `preempt.clear` whose id matches no preemption. Stored logs hold
- * this form, signatures cover it, and release 0.10.0 decodes no other.
+ * this form, signatures cover it, and the previous release decodes no other.
  *
  * - `alarm.acknowledge` records an operator's acknowledgement, so that it appears in the history.
- * - `merge.step` records a step of a merge in a cluster without registers. Stored logs contain it,
- *   and a leader of 0.10.0 may write it.
+ * - `merge.step` records a step of a merge in a cluster without registers. Only stored logs contain it.
  *
  * `./decoded-command.ts` tells them apart.
  */

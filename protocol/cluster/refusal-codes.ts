@@ -1,9 +1,6 @@
 /** The codes with which a leader refuses a command, in `replica.answer`. */
 
-/**
- * The overrides that a conditional order displaces have changed, so its client sends it again. The
- * text also begins with the code, because gateways of 0.10.0 pass on nothing else.
- */
+/** The overrides that a conditional order displaces have changed, so its client sends it again. */
 export const ORDERS_CHANGED = 'ordersChanged';
 
 /** The node that asks for admission lacks a required feature (`features.ts`). */

@@ -18,20 +18,6 @@ export const orderedFlashOf = ({
 }: Pick<Intersection, 'groups'>): Record<string, (typeof LAMPS)[Display]> =>
   Object.fromEntries(groups.map(({ id, flash = 'red' }) => [id, LAMPS[flash]]));
 
-/**
- * Returns the lamp states that a driver of 0.10.0 shows during a flash order. They differ if no
- * signal group states its `flash`.
- */
-export const previousOrderedFlashOf: typeof orderedFlashOf = ({ groups }) =>
-  orderedFlashOf({
-    groups: groups.some(({ flash }) => flash !== undefined)
-      ? groups
-      : groups.map((group) => ({
-          ...group,
-          flash: group.kind === 'pedestrian' ? 'dark' : 'amber',
-        })),
-  });
-
 /** Returns the conflicting pairs that must not flash amber together. */
 export const listFlashConflicts = ({
   conflicts,

@@ -38,7 +38,7 @@ export const readIntersection = (
     throw new OperatorError(`${file}: ${id} is invalid: ${problem?.message}`);
   }
   if (isUnreviewed(intersection)) throw new OperatorError(describeUnreviewed(intersection));
-  // A node with an empty store asks for its own file, and `greenwave change` of 0.10.0 commits any.
+  // A node with an empty store asks for its own file, and a stored log may hold any.
   const [hazard] = installed
     ? findRefusedHazards(intersection, result.district, () => installed)
     : findHazards(intersection, result.district).filter(stopsSignals);

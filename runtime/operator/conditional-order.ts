@@ -16,7 +16,7 @@ import { type Audit, readAudit } from '../../protocol/cluster/audit.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import { type Order, orderedLamps } from '../../protocol/cluster/operator-orders.ts';
 import { ORDERS_CHANGED } from '../../protocol/cluster/refusal-codes.ts';
-import { OperatorError, RefusalError, UnknownOutcomeError } from '../files/operator-error.ts';
+import { RefusalError } from '../files/operator-error.ts';
 import type { Committed } from './district-client.ts';
 import type { DistrictSession } from './district-session.ts';
 import type { OrderCommand } from './order-commands.ts';
@@ -45,16 +45,8 @@ const deriveOrder = (state: State, order: GiveOrderCommand, author: Audit): Give
   return { ...order, ...(suspends && { suspends }), basedOn: digestDisplacedOrders(state, order) };
 };
 
-const isOutdated = (error: unknown): boolean => {
-  if (error instanceof RefusalError && error.code !== undefined)
-    return error.code === ORDERS_CHANGED;
-  // A gateway of 0.10.0 gives only the text.
-  return (
-    error instanceof OperatorError &&
-    !(error instanceof UnknownOutcomeError) &&
-    error.message.includes(`${ORDERS_CHANGED}:`)
-  );
-};
+const isOutdated = (error: unknown): boolean =>
+  error instanceof RefusalError && error.code === ORDERS_CHANGED;
 
 /** Commits an order, and says whether it has suspended what it displaced. */
 export const commitOrder = async (

@@ -261,7 +261,7 @@ class JoinedObserver implements Observer {
     const violation =
       limits && isOperatorCommand(command) ? findLimitViolation(limits, command) : undefined;
     if (violation !== undefined) throw new OperatorError(violation);
-    // A leader of 0.10.0 would drop a command that it cannot decode without responding.
+    // A leader would drop a command that it cannot decode without responding.
     const unsupported = findUnsupported(this.tentativeState(), command);
     if (unsupported.length > 0) throw rejectionError(unsupported);
   }

@@ -9,7 +9,7 @@ import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import type { Order, OrderKind } from '../../protocol/cluster/operator-orders.ts';
 import { intersectionsOf } from '../../protocol/cluster/roster.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
-import { orderedFlashOf, previousOrderedFlashOf } from '../../protocol/district/flash-displays.ts';
+import { orderedFlashOf } from '../../protocol/district/flash-displays.ts';
 import { namesLane } from '../../protocol/district/queries.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { listServingNodes } from './command-targets.ts';
@@ -176,12 +176,8 @@ export const doLampsFollow = (
   const isSignalling = all.some((lamp) => !['dark', 'flashingAmber', 'flashingRed'].includes(lamp));
   switch (order) {
     case 'flash': {
-      const isShown = (ordered: Lamps) =>
-        Object.entries(lamps).every(([id, lamp]) => lamp === ordered[id]);
-      return (
-        all.length > 0 &&
-        [orderedFlashOf({ groups }), previousOrderedFlashOf({ groups })].some(isShown)
-      );
+      const ordered = orderedFlashOf({ groups });
+      return all.length > 0 && Object.entries(lamps).every(([id, lamp]) => lamp === ordered[id]);
     }
     case 'dark':
       return all.length > 0 && all.every((lamp) => lamp === 'dark');

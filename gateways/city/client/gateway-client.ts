@@ -89,7 +89,7 @@ export class GatewayClient {
     about: K,
     more: Pick<GatewayQuery, 'after'> = {},
   ): Promise<GatewayResponses[K]> {
-    return this.#query({ about, gateway: this.#gateway, acceptsAudit: true, ...more });
+    return this.#query({ about, gateway: this.#gateway, ...more });
   }
 
   async fetchNonce(): Promise<Nonce> {

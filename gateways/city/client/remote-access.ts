@@ -164,7 +164,6 @@ class RemoteAccess implements DistrictClient {
     const { limits } = this.#options;
     const violation = limits && checkKeyLimits(limits, command, this.#state);
     if (violation !== undefined) throw new OperatorError(violation);
-    // A gateway of 0.10.0 cannot name the members that lack a later feature.
     const unsupported = findUnsupported(this.#state, command);
     if (unsupported.length > 0) throw rejectionError(unsupported);
   }
@@ -200,7 +199,7 @@ class RemoteAccess implements DistrictClient {
   acknowledge(about: string, by: string, alarm?: string): void {
     if (this.#acknowledgement === 'none') this.#acknowledgement = 'sent';
     const kind = alarm !== undefined && { alarm };
-    const command = { kind: 'alarm.acknowledge', about, by, ...kind, isRecorded: true } as const;
+    const command = { kind: 'alarm.acknowledge', about, by, ...kind } as const;
     sendCommand(this.#client, command, () => this.#isClosed).then(
       () => {
         this.#acknowledgement = 'delivered';

@@ -180,7 +180,6 @@ export class OperatorService {
         const revocations = keys?.holder && keys.registry.records.filter(isRevocation);
         return {
           gateway,
-          reportsOutcomes: true,
           ...(objection !== undefined && { objection }),
           ...(revocations && { revocations: revocations.map(({ id }) => id) }),
         };

@@ -11,7 +11,7 @@ import { digestDescription } from './file-values.ts';
 
 /**
  * Returns how a node's registration contradicts the roster: the node is retired, or the district
- * describes its intersection otherwise. Nodes of 0.10.0 match the wording of these problems.
+ * describes its intersection otherwise.
  */
 export const findRosterDifferences = (state: State, member: Member): string[] => {
   const { node, intersection } = member;

@@ -26,7 +26,7 @@ const RELEASED_SUFFIX = 't0.0';
 
 /**
  * Returns the same plan with an id suffix that signals a return to automatic plan selection. Stored
- * logs and release 0.10.0 use this form instead of a command of its own.
+ * logs and the previous release use this form instead of a command of its own.
  */
 export const markPlanReleased = (plan: Plan): Plan => ({
   ...plan,
@@ -61,8 +61,8 @@ export const hasCorridorPlan = ({ plan }: State): boolean => /^corridor:/.test(p
 export const MEASURED_NAME = 'measured';
 /**
  * The name of such a plan if intersections stretch their green intervals to its splits. It is a
- * name and not a field, because stored plans have it, and release 0.10.0 rejects a plan with a new
- * field.
+ * name and not a field, because stored plans have it, and the previous release rejects a plan with a
+ * new field.
  */
 export const STRETCHING_NAME = `${MEASURED_NAME}.timetables`;
 

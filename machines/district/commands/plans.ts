@@ -13,7 +13,7 @@ import { isPlanReleased, markPlanReleased, operatorPlanOf } from './plan-ids.ts'
 
 /**
  * Adopts a plan and records the intersections that it omits, which a leader must be able to tell
- * from those that join later, for a corridor plan and in 0.10.0. A member without the feature
+ * from those that join later, for a corridor plan. A member without the feature
  * `roster` recorded none, and a stored log must give the state that it gave then.
  */
 const applyPlan = (state: State, plan: Plan): State => {

@@ -60,9 +60,6 @@ const TICKET = 1;
 /** Limits the wait for an entry, in retry intervals, because a new leader may have discarded it. */
 const COMMIT_RETRIES_MAX = 5;
 
-/** A leader of 0.10.0 does not send the code `ROSTER_DIFFERS`, so its wording is matched. */
-const ROSTER_DIFFERS_TEXT = /^(the description of \S+ differs|\S+ (was retired|is served by))/;
-
 const toMember = ({
   id,
   store,
@@ -140,9 +137,7 @@ export const enrolmentMachine = setup({
     isRejected: ({ event }) => {
       assertEvent(event, 'replica.answered');
       const isFinal =
-        event.code === undefined
-          ? event.problems.some((problem) => !ROSTER_DIFFERS_TEXT.test(problem))
-          : event.code !== ROSTER_DIFFERS;
+        event.code === undefined ? event.problems.length > 0 : event.code !== ROSTER_DIFFERS;
       return event.owner === 'enrolment' && isFinal && !event.transient;
     },
     isAccepted: ({ event }) => {

@@ -7,7 +7,6 @@
  */
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import { formatTargets } from '../../../protocol/cluster/order-text.ts';
-import { ORDERS_CHANGED } from '../../../protocol/cluster/refusal-codes.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import {
   type GiveOrderCommand,
@@ -34,7 +33,7 @@ export const isOutdatedOrder = (state: State, command: Command): boolean =>
 export const findOutdatedBase = (state: State, command: Command): string[] => {
   if (command.kind === 'order.give') {
     if (!isOutdatedOrder(state, command)) return [];
-    return [`${ORDERS_CHANGED}: the orders at ${formatTargets(command)} were changed meanwhile`];
+    return [`the orders at ${formatTargets(command)} were changed meanwhile`];
   }
   if (command.kind !== 'plan.adopt' && command.kind !== 'timetable.set') return [];
   if (command.basedOn === undefined) return [];

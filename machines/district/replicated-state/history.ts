@@ -16,7 +16,7 @@ const TEXT_CHARS_MAX = 300;
 export const recordInHistory = (state: State, command: Command): State => {
   if (!('by' in command) || command.kind === 'priority.call') return state;
   const text = formatStoredCommand(command).slice(0, TEXT_CHARS_MAX);
-  // Stored states and release 0.10.0 record this kind, and not the decoded one.
+  // Stored states and the previous release record this kind, and not the decoded one.
   const kind = 'acknowledges' in command ? 'alarm.acknowledge' : command.kind;
   const earlier = (state.history ?? []).slice(1 - HISTORY_MAX);
   return { ...state, history: [...earlier, { kind, text, by: readAudit(command.by) }] };

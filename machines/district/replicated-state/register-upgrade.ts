@@ -3,8 +3,8 @@
  * the feature `registers`. When they begin, they inherit whatever is in force.
  *
  * This is the only migration of an old store, and it is an entry of the log, so that all replicas
- * make it at the same index. A suspension comes only from a stored log, or from a leader of 0.10.0,
- * which admits a node without the feature.
+ * make it at the same index. A suspension comes only from a stored log, in which a leader has
+ * admitted a node without the feature.
  */
 
 import { isCommonFeature } from '../../../protocol/cluster/features.ts';

@@ -7,7 +7,7 @@ import type { Intersection } from '../../../protocol/district/district.ts';
 import {
   computeExitAmberMs,
   exitRedMsOf,
-  previousOrderedFlashOf,
+  orderedFlashOf,
 } from '../../../protocol/district/flash-displays.ts';
 import type { GreenTimes } from './green-times.ts';
 import { clearanceMs } from './stage-sequence.ts';
@@ -29,8 +29,7 @@ export const computeFlashExitMs = (
 ): number => {
   const { groups, flashSequence } = intersection;
   if (!flashSequence || !Object.values(shown).some(isOutOfService)) return 0;
-  // A driver of 0.10.0 ends dark with amber in more cases, so its display gives the longest time.
-  const ordered = previousOrderedFlashOf(intersection);
+  const ordered = orderedFlashOf(intersection);
   const hasAmber = groups.some(
     ({ id, kind }) =>
       kind !== 'pedestrian' &&

@@ -8,7 +8,7 @@
  * Rejected alternatives:
  * - Sending the command from the log. It names only a node id, which a replacement shares, and may
  *   not fit in a datagram.
- * - A new kind of record, which 0.10.0 would refuse, so that digests would differ for ever.
+ * - A new kind of record, which an earlier release would refuse, so that digests would differ for ever.
  */
 import type { Holder } from '../../../protocol/cluster/key-records.ts';
 import { commandDigest } from './key-pair.ts';

@@ -11,7 +11,6 @@ import { createDistrict } from '../../../simulation/district/generated-district.
 
 test.each([
   ['ordersChanged', 'any other wording', true],
-  [undefined, 'ordersChanged: the text of an earlier release', true],
   [undefined, 'any other wording', false],
   ['another', 'ordersChanged: a quotation', false],
 ])('a refusal with the code %s and the text "%s" is retried: %s', async (code, text, isRetried) => {

@@ -85,8 +85,7 @@ describe('whether the lamps follow an order', () => {
   };
 
   test.each([
-    // A driver of 0.10.0 flashes amber if the file states no display.
-    ['flash', ['flashingAmber', 'flashingAmber'], true],
+    ['flash', ['flashingAmber', 'flashingAmber'], false],
     ['flash', ['flashingAmber', 'flashingRed'], false],
     ['flash', ['flashingAmber', 'red'], false],
     ['flash', ['flashingRed', 'flashingRed'], true],

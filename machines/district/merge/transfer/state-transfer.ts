@@ -24,7 +24,6 @@ import { keyOf, type StoredCountdowns } from '../../orders/countdowns.ts';
 import { hasEnded, toRecords, toValues, type Value } from '../../registers/register-values.ts';
 import { inheritValues } from '../../replicated-state/register-upgrade.ts';
 import { byKind } from '../outcome/merged-state.ts';
-import { vacateIfOutdated } from './outdated-members.ts';
 
 /** Usual size of a part. A single larger command makes a part of its own. */
 const PART_CHARS = 60_000;
@@ -76,7 +75,7 @@ const copyVersion = ({
   ...(lacksFiles && { lacksFiles }),
 });
 
-/** Release 0.10.0 requires `items`, which nothing reads. */
+/** Release 0.11.0 requires `items`, which nothing reads. */
 export const buildReceipt = (group: string, version: StateTransferVersion): Receipt => ({
   group,
   ...copyVersion(version),
@@ -120,8 +119,7 @@ const withRemainders = (values: Value[], { orders = [] }: State, countdowns: Sto
 
 const listRoster = ({ members }: State): MergedMember[] =>
   members.flatMap(({ intersection, ...member }) =>
-    // The receiver does this too, but a leader of 0.10.0 would suspend its registers instead.
-    intersection ? vacateIfOutdated({ ...member, serves: intersection.id }) : [],
+    intersection ? { ...member, serves: intersection.id } : [],
   );
 
 export interface PartOptions {

@@ -16,7 +16,7 @@ test('no message says that a flash order is yellow', { tags: ['posix'] }, async 
     expect(text).toContain('flash');
     expect(text).not.toContain('yellow');
   }
-  // A replica of 0.10.0 stores this text.
+  // A replica of the previous release stores this text.
   const { history = [] } = scene.town.state(scene.leader);
   expect(history.map(({ text }) => text)).toContain(`x${scene.k}: override set: yellow flash`);
 });

@@ -168,13 +168,6 @@ describe('a node', () => {
       state: 'asking',
     },
     {
-      proves: 'recognises that rejection by its wording if the leader runs 0.10.0',
-      given: [elected('a', 1)],
-      when: answered(["the description of x1 differs from the district's: position"]),
-      emits: [],
-      state: 'asking',
-    },
-    {
       proves: 'sends no more requests once it is rejected',
       given: [elected('a', 1), answered(['one'])],
       when: timing.retryMs * 3,

@@ -354,7 +354,7 @@ describe('an outdated member', () => {
     });
   });
 
-  test('enters another roster as a placeholder, also from a node of 0.10.0', () => {
+  test('enters another roster as a placeholder', () => {
     const [part] = buildParts(toSource(run(town, almostCurrent), 'old'), { countdowns: {} });
     const roster = part?.roster.map((member) => ({ ...member, store: 'kept' })) ?? [];
     const entry = part && buildEntry(found('board', x1), { ...part, roster, group: 'old' });
