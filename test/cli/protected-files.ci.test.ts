@@ -23,7 +23,9 @@ const run = async (line: string) => {
   return { code: await started.ended(LIMIT_MS), stderr: started.stderr };
 };
 
-test.each([
+type Case = readonly [line: string, edited: string, other: string | undefined];
+
+test.each<Case>([
   ['new crossing --country GB -o OUT', 'out', undefined],
   ['import UTDF -o OUT', 'out', undefined],
   ['split CITY --max-intersections 4 -o OUT', 'out/arterial-2.json', 'out/arterial-1.json'],
