@@ -22,6 +22,8 @@ import {
 const RESPONSE_TIMEOUT_MS = 1000;
 /** Two responses of the maximum size. The library buffers without a limit. */
 const BYTES_PER_REQUEST_MAX = 520;
+/** The position of the unit id in the header of a response. */
+const UNIT_OFFSET = 6;
 /** Addresses that lie further apart get separate requests, because those between may not exist. */
 const ADDRESS_GAP_MAX = 16;
 /** The protocol's limit for one request. */
@@ -72,6 +74,8 @@ interface Connection {
   readonly openedAtMs: number;
   /** Bytes received since the last request. */
   bytes: number;
+  /** The unit id in those bytes. The library silently discards a response from another unit. */
+  answeredUnit?: number;
   isPolling: boolean;
 }
 
@@ -109,10 +113,19 @@ export class ModbusPoller implements Source {
     const socket = new Socket({ noDelay: true });
     const client = new modbus.client.TCP(socket, unit, RESPONSE_TIMEOUT_MS);
     const blocks = groupIntoBlocks(this.#channels);
-    const connection = { socket, blocks, client, openedAtMs: nowMs, bytes: 0, isPolling: false };
+    const connection: Connection = {
+      socket,
+      blocks,
+      client,
+      openedAtMs: nowMs,
+      bytes: 0,
+      isPolling: false,
+    };
     // Wrap the library's listener, to limit its input and to catch what it throws.
     const parsers = socket.listeners('data');
     socket.removeAllListeners('data').on('data', (bytes: Buffer<ArrayBuffer>) => {
+      const answeredUnit = bytes[UNIT_OFFSET - connection.bytes];
+      if (answeredUnit !== undefined) connection.answeredUnit = answeredUnit;
       connection.bytes += bytes.length;
       if (connection.bytes > BYTES_PER_REQUEST_MAX) {
         this.#drop(connection, erratic('the module floods the connection'));
@@ -178,7 +191,7 @@ export class ModbusPoller implements Source {
       return bits.length >= count ? bits : erratic('malformed response: too few values');
     } catch (error) {
       if (!modbus.errors.isUserRequestError(error)) return erratic('malformed response');
-      if (error.err === 'Timeout') return offline(`no response for ${RESPONSE_TIMEOUT_MS} ms`);
+      if (error.err === 'Timeout') return this.#explainTimeout(connection);
       if (error.err === 'Offline') return offline('the module closed the connection');
       if (error.err !== 'ModbusException') return erratic('malformed response');
       const failure = offline(`cannot read ${table}s ${first} to ${last}: ${error.message}`);
@@ -188,6 +201,15 @@ export class ModbusPoller implements Source {
         body.code <= REQUEST_EXCEPTION_MAX;
       return isRejected ? { rejection: failure } : failure;
     }
+  }
+
+  #explainTimeout({ answeredUnit, bytes }: Connection): Failure {
+    const { unit } = this.#source;
+    if (bytes === 0) return offline(`no response for ${RESPONSE_TIMEOUT_MS} ms`);
+    if (bytes <= UNIT_OFFSET || answeredUnit === unit) return erratic('malformed response');
+    return offline(
+      `the module answers as unit ${answeredUnit} instead of ${unit}; check the source’s unit`,
+    );
   }
 
   #drop(connection: Connection, failure: Failure): void {

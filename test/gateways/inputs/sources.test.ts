@@ -47,11 +47,11 @@ test.each([
 });
 
 /** Polls input or coil 9 of a module that answers every request with the given PDU. */
-const pollModule = async (table: string, pdu: number[]) => {
+const pollModule = async (table: string, pdu: number[], { unit = 1 } = {}) => {
   const server = createServer((socket) => {
     socket.on('error', () => {});
     socket.on('data', (request: Buffer) =>
-      socket.write(Buffer.from([...request.subarray(0, 5), pdu.length + 1, 1, ...pdu])),
+      socket.write(Buffer.from([...request.subarray(0, 5), pdu.length + 1, unit, ...pdu])),
     );
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
@@ -79,6 +79,10 @@ test.each([
   ['input', [2, 0], /too few values/],
 ])('a Modbus %s with the response %j gives %s', async (table, pdu, expected) => {
   expect(String(await pollModule(table, pdu))).toMatch(expected);
+});
+
+test('a Modbus module that answers with another unit id is reported as such', async () => {
+  expect(await pollModule('input', [2, 1, 1], { unit: 255 })).toMatch(/as unit 255 instead of 1/);
 });
 
 test('only wired Modbus addresses need to exist, and a wrong one fails alone', async () => {
