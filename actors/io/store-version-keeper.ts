@@ -3,7 +3,8 @@
  * have obeyed. The store counts the changes of flash and dark orders, and the lamp driver keeps a
  * copy of that count. The driver only ever receives a count that is durable, so its copy cannot be
  * ahead of an intact store, whenever the power fails. A merge and a recovery give the store a new
- * id, and counts of different stores are not compared.
+ * id, and counts of different stores are not compared, unless the driver has marked its copy as
+ * exclusive.
  */
 import type { StoreVersion } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
@@ -42,13 +43,13 @@ export class StoreVersionKeeper {
   compare(copy: StoreVersion | undefined): void {
     const { id, recovered } = this.#store;
     if (this.isOutdated) return;
-    if (copy?.store === id && copy.count > this.#count) {
+    if (copy && (copy.store === id ? copy.count > this.#count : copy.isExclusive)) {
       if (recovered.loss === undefined || recovered.loss === 'accepted') {
         this.#comparison = 'outdated';
         return;
       }
       // The store has recorded its loss, which must not be found again after the wait.
-      this.#write(copy.count);
+      this.#write(Math.max(copy.count, this.#count + 1));
     }
     this.#comparison = 'current';
     this.#sendDurable();

@@ -68,7 +68,7 @@ export function fileHardware(folder: string, intersection: Intersection): AnyHar
   }
   assertFeedbackPins(intersection, bulbFiles);
   assertSeparatePins(intersection, bulbFiles);
-  const hardware = createFileBackend(intersection, bulbFiles);
+  const hardware = { ...createFileBackend(intersection, bulbFiles), folder };
   const watchdog = findWatchdogFile(intersectionDirectory, bulbFiles);
   if (watchdog === undefined) return hardware;
   return {

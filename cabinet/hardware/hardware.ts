@@ -45,9 +45,14 @@ export interface Hardware<Extra extends ExtraBulb = never> {
   /**
    * Paths of existing files that control the outputs, such as the device file of a relay board. A
    * running lamp driver keeps these files open and locked, so that no other driver on this host can
-   * switch the same outputs.
+   * switch the same outputs. They also identify the bulbs, whatever the district file calls them.
    */
   readonly files?: readonly string[];
+  /**
+   * A directory on disk that belongs to these bulbs, whichever user runs the driver. The driver keeps
+   * a copy of their latch and their record of orders there.
+   */
+  readonly folder?: string;
 }
 
 /** Hardware with or without extra bulbs. */

@@ -125,6 +125,12 @@ export const storeVersionSchema = Type.Object(
       minimum: 1,
       description: 'The number of changes of flash and dark orders that are durable in that store.',
     }),
+    isExclusive: Type.Optional(
+      Type.Boolean({
+        description:
+          'Set by a driver whose district, node or user has changed since it received this version. Any other store then counts as older.',
+      }),
+    ),
   },
   closed,
 );

@@ -1,81 +1,109 @@
-/** Keeps the command record of real lamps in a file beside their last description. */
-import { readFile } from 'node:fs/promises';
+/**
+ * Keeps the command record of real lamps in a file beside their last description, and a copy of it and
+ * of the latch with the wiring. It continues the newest record of the same bulbs (`bulb-records.ts`).
+ */
+import { join, resolve } from 'node:path';
 import type { CommandRecord, CommandRecordStore } from '../../cabinet/command-record.ts';
-import { storeVersionSchema } from '../../protocol/cabinet/lamp-driver-lines.ts';
-import { canonicalJson } from '../../protocol/digest.ts';
-import { messageOf } from '../../protocol/error-message.ts';
-import { recordOf, Type } from '../../protocol/schema.ts';
-import { schemaCheck } from '../../protocol/schema-check.ts';
-import { OperatorError } from '../files/operator-error.ts';
+import { latchFile } from '../../cabinet/file-latch.ts';
+import type { Latch } from '../../cabinet/latch.ts';
+import { canonicalJson, digestOf } from '../../protocol/digest.ts';
+import { latchFolder } from '../files/state-folder.ts';
 import { readAtStartUp, submitWithTimeout } from '../io/disk.ts';
-import { listDescriptionPaths, locateDescription } from './driver-descriptions.ts';
+import {
+  type BulbRecord,
+  type FoundRecord,
+  findBulbRecords,
+  identifyOutputs,
+  openCopyFolder,
+  RECORD_EXTENSION,
+  type RealLamps,
+  revisionOf,
+} from './bulb-records.ts';
+import { locateDescription } from './driver-descriptions.ts';
 
-const EXTENSION = '.commands';
-
-const recordCheck = schemaCheck(
-  Type.Object({
-    hasRun: Type.Optional(Type.Boolean()),
-    incarnations: Type.Optional(recordOf(Type.Integer({ minimum: 0 }))),
-    isDark: Type.Optional(Type.Boolean()),
-    storeVersion: Type.Optional(storeVersionSchema),
-  }),
-);
-
-const parseRecord = (text: string): CommandRecord => {
-  const value: unknown = JSON.parse(text);
-  if (recordCheck.isValid(value)) return value;
-  throw new Error('it has unexpected contents');
-};
-
-/** Returns the file in which a driver has recorded a dark order. Throws if a record is unusable. */
-export const findDarkRecord = async (
-  latchFolders: readonly string[],
-  intersection: string,
-): Promise<string | undefined> => {
-  const files = latchFolders.flatMap((one) => listDescriptionPaths(one, intersection, EXTENSION));
-  for (const file of files) {
-    try {
-      if (parseRecord(await readFile(file, 'utf8')).isDark) return file;
-    } catch (error) {
-      if (['ENOENT', 'ENOTDIR'].includes((error as NodeJS.ErrnoException).code ?? '')) continue;
-      throw new OperatorError(
-        `${file} is unusable, so ${intersection} may be ordered dark: ${messageOf(error)}; ` +
-          'run the command as the user of the lamp driver, or delete the file if nobody works on the lamps',
-      );
-    }
-  }
-  return undefined;
-};
+export interface RecordedLamps extends RealLamps {
+  readonly node: string;
+  /** True if the operator has named `home`, which then depends neither on the file nor on the user. */
+  readonly isHomeFixed: boolean;
+  readonly isHomeWritable: boolean;
+}
 
 export class DriverCommandRecord implements CommandRecordStore {
+  /** The driver's latch, whose changes also reach the copy. */
+  readonly latch: Latch;
+  readonly #lamps: RecordedLamps;
   readonly #file: string;
   readonly #descriptionFile: string;
   readonly #report: (message: string) => void;
-  #record: CommandRecord = {};
+  #record: BulbRecord = {};
+  #copyFolder: string | undefined;
+  #isLoaded = false;
 
-  constructor(folder: string, intersection: string, report: (message: string) => void) {
-    this.#file = locateDescription(folder, intersection, EXTENSION);
-    this.#descriptionFile = locateDescription(folder, intersection);
+  constructor(lamps: RecordedLamps, latch: Latch, report: (message: string) => void) {
+    const { home, intersection } = lamps;
+    this.#lamps = lamps;
+    this.#file = locateDescription(home, intersection, RECORD_EXTENSION);
+    this.#descriptionFile = locateDescription(home, intersection);
     this.#report = report;
+    this.latch = {
+      read: latch.read,
+      write: (reason) => {
+        const result = latch.write(reason);
+        this.#write();
+        return result;
+      },
+    };
   }
 
-  /** Reads the file, or creates it. Call this before the first description is stored. */
+  /** Call this after the latch has been read, and before the first description is stored. */
   async load(): Promise<void> {
-    try {
-      const text = await readAtStartUp({ kind: 'read', file: this.#file });
-      if (text !== undefined) {
-        this.#record = parseRecord(text);
-        return;
-      }
-      // A driver of 0.10.0 stored only its description.
-      const description = await readAtStartUp({ kind: 'read', file: this.#descriptionFile });
-      this.#record = { hasRun: description !== undefined };
-      this.#write();
-    } catch (error) {
-      this.#record = { hasRun: true };
-      const cause = messageOf(error);
-      this.#report(`${this.#file} is unusable, so the lamps count as having run before: ${cause}`);
-    }
+    if (this.#isLoaded) return;
+    const { hardware } = this.#lamps;
+    const records = await findBulbRecords(this.#lamps);
+    const copy = await openCopyFolder(hardware);
+    const outputs = await identifyOutputs(hardware);
+    const [newest] = records;
+    const { record, latch } = newest ? await this.#continue(newest) : await this.#begin(copy);
+    for (const { file } of records.filter(({ isDamaged }) => isDamaged))
+      this.#report(`${file} is damaged, so the lamps count as having run before`);
+    const reason = latch ?? this.#findStorageProblem(copy);
+    if (reason !== undefined && this.latch.read() === undefined) void this.latch.write(reason);
+    this.#record = {
+      ...record,
+      outputs,
+      location: digestLocation(this.#lamps),
+      revision: revisionOf(newest),
+    };
+    if (records.some(({ isDamaged }) => isDamaged)) this.#record.hasRun = true;
+    this.#copyFolder = copy?.folder;
+    this.#isLoaded = true;
+    this.#write();
+  }
+
+  async #continue(found: FoundRecord): Promise<Past> {
+    const record = moveRecord(found, this.#lamps);
+    if (found.isOwn) return { record };
+    const file = latchFile(found.latchFolder, found.intersection);
+    const latch = await readAtStartUp({ kind: 'read', file });
+    return { record, latch };
+  }
+
+  /** Lamps without a record are new only if an earlier driver would have left one where this one looks. */
+  async #begin(copy: Copy): Promise<Past> {
+    // A driver of 0.10.0 stored only its description.
+    const description = await readAtStartUp({ kind: 'read', file: this.#descriptionFile });
+    const { hardware, isHomeFixed } = this.#lamps;
+    if (description !== undefined) return { record: { hasRun: true } };
+    if (isHomeFixed || hardware.folder === undefined || copy?.isDurable)
+      return { record: { hasRun: false } };
+    const latch = `${hardware.folder} is read-only or in memory, so an earlier fault or order of these lamps would be unknown`;
+    return { record: { hasRun: true }, latch };
+  }
+
+  #findStorageProblem(copy: Copy): string | undefined {
+    const { home, isHomeWritable } = this.#lamps;
+    if (isHomeWritable || copy?.isDurable) return undefined;
+    return `${home} cannot be written, so an earlier fault or order of these lamps would be unknown`;
   }
 
   read(): CommandRecord {
@@ -89,11 +117,52 @@ export class DriverCommandRecord implements CommandRecordStore {
     this.#write();
   }
 
+  /** Each latch is written before the revision that vouches for it. */
   #write(): void {
-    const reason = JSON.stringify(this.#record);
-    submitWithTimeout({ kind: 'writeLatch', file: this.#file, reason }).catch(
-      ({ message }: Error) =>
-        this.#report(`${this.#file} cannot be written: ${message}; repair that disk`),
+    if (!this.#isLoaded) return;
+    this.#record = { ...this.#record, revision: (this.#record.revision ?? 0) + 1 };
+    const text = JSON.stringify(this.#record);
+    this.#writeFile(this.#file, text);
+    const [folder, { intersection }] = [this.#copyFolder, this.#lamps];
+    if (folder === undefined) return;
+    this.#writeFile(latchFile(folder, intersection), this.latch.read());
+    this.#writeFile(join(folder, encodeURIComponent(intersection) + RECORD_EXTENSION), text);
+  }
+
+  #writeFile(file: string, text: string | undefined): void {
+    submitWithTimeout({
+      kind: 'writeLatch',
+      file,
+      ...(text !== undefined && { reason: text }),
+    }).catch(({ message }: Error) =>
+      this.#report(`${file} cannot be written: ${message}; repair that disk`),
     );
   }
 }
+
+type Copy = Awaited<ReturnType<typeof openCopyFolder>>;
+
+interface Past {
+  readonly record: BulbRecord;
+  /** The cause of a latch that the driver's own directory may lack. */
+  readonly latch?: string | undefined;
+}
+
+const digestLocation = ({ home, district, node }: RecordedLamps): string =>
+  digestOf([resolve(home), latchFolder(district), node]);
+
+/**
+ * Whatever has moved a record has probably moved the node's store too, so only the store that holds the
+ * orders may end them. Orders name their intersection, so after a new id no store holds them.
+ */
+const moveRecord = (found: FoundRecord, lamps: RecordedLamps): BulbRecord => {
+  const { record } = found;
+  const isRenamed = found.intersection !== lamps.intersection;
+  const isInPlace = record.location ? record.location === digestLocation(lamps) : found.isOwn;
+  if (isInPlace && !isRenamed) return record;
+  const version =
+    record.storeVersion ?? (record.isDark ? { store: 'unknown', count: 1 } : undefined);
+  if (!version) return record;
+  const count = version.count + Number(isRenamed);
+  return { ...record, storeVersion: { ...version, count, isExclusive: true } };
+};

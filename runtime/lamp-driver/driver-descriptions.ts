@@ -30,14 +30,16 @@ export interface DescriptionOptions {
 
 const intersectionValidator = schemaCheck(intersectionSchema);
 
-const locateBeside = (latchFolder: string): string => `${resolve(latchFolder)}.descriptions`;
+export const DESCRIPTIONS_SUFFIX = '.descriptions';
+/** Names the file with which a driver can show the fault display without its district file. */
+export const START_EXTENSION = '.start';
 
 /**
  * Prefers a directory beside the latches, so that their directory stays empty without a fault. Beside
  * a mount point is another file system, which may not be persistent, so none is created there.
  */
 export const locateDescriptions = (latchFolder: string): string => {
-  const beside = locateBeside(latchFolder);
+  const beside = resolve(latchFolder) + DESCRIPTIONS_SUFFIX;
   const isUsable = existsSync(beside) || !isOnOtherDeviceThanParent(resolve(latchFolder));
   return isUsable && checkWritableFolder(beside) === undefined ? beside : latchFolder;
 };
@@ -47,12 +49,6 @@ const isOnOtherDeviceThanParent = (folder: string): boolean =>
 
 export const locateDescription = (latchFolder: string, id: string, extension = '.description') =>
   join(locateDescriptions(latchFolder), encodeURIComponent(id) + extension);
-
-/** Returns both places of such a file, because its driver may run as another user. */
-export const listDescriptionPaths = (latchFolder: string, id: string, extension: string) =>
-  [locateBeside(latchFolder), latchFolder].map((folder) =>
-    join(folder, encodeURIComponent(id) + extension),
-  );
 
 /** Returns the file in which a driver of simulated lamps stores its description. */
 export const locateSimulated = (latchFolder: string, id: string): string =>

@@ -25,12 +25,16 @@ import { readStartUpDistrict } from '../files/start-up-district.ts';
 import { latchFolder, stateFolder } from '../files/state-folder.ts';
 import { submitWithTimeout } from '../io/disk.ts';
 import { readKeyring } from '../keys/keyring.ts';
-import { isStoredByDriver, locateDescription, locateDescriptions } from './driver-descriptions.ts';
+import {
+  isStoredByDriver,
+  locateDescription,
+  locateDescriptions,
+  START_EXTENSION,
+} from './driver-descriptions.ts';
 import { selectAccepted } from './real-lamps-gate.ts';
 
 /** Interval at which a blocked driver checks whether its files have changed. */
 const POLL_INTERVAL_MS = 2_000;
-const START_EXTENSION = '.start';
 
 /** The files of `greenwave lamps`, as its command line names them. */
 export interface DriverFiles {

@@ -9,7 +9,7 @@ import type { Latch, StartUpRead } from '../../cabinet/latch.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { createDiskLatch } from '../io/disk.ts';
 import { retryUntilAvailable } from '../start-up-retry.ts';
-import { DriverCommandRecord } from './driver-command-record.ts';
+import { DriverCommandRecord, type RecordedLamps } from './driver-command-record.ts';
 import { createDescriptions, type DescriptionOptions } from './driver-descriptions.ts';
 import type { DriverKeyring } from './driver-keys.ts';
 
@@ -17,7 +17,9 @@ import type { DriverKeyring } from './driver-keys.ts';
 const READ_WAIT_MS = 4_000;
 const LATE_CAUSE = `the disk or the I/O process has not answered within ${READ_WAIT_MS / 1000} s`;
 
-interface StoredStateOptions extends DescriptionOptions {
+interface StoredStateOptions extends Omit<DescriptionOptions, 'realIn'> {
+  /** Undefined if the lamps are simulated. */
+  readonly real: RecordedLamps | undefined;
   readonly keys: DriverKeyring | undefined;
   /** Receives the failures that do not keep the driver from showing green. */
   readonly reportFileError: (message: string) => void;
@@ -36,12 +38,16 @@ export class DriverStoredState implements StartUpRead {
   #listener = () => {};
 
   constructor(intersection: Intersection, options: StoredStateOptions) {
-    const { folder, keys, reportFileError: report } = options;
+    const { folder, real, keys, reportFileError: report } = options;
     const latch = createDiskLatch(latchFile(folder, intersection.id));
-    const descriptions = createDescriptions(intersection, { ...options, report });
-    this.latch = latch;
+    const descriptions = createDescriptions(intersection, {
+      ...options,
+      realIn: real?.district,
+      report,
+    });
     this.descriptions = descriptions;
-    this.commands = options.realIn && new DriverCommandRecord(folder, intersection.id, report);
+    this.commands = real && new DriverCommandRecord(real, latch, report);
+    this.latch = this.commands?.latch ?? latch;
     this.#options = options;
     this.#load = async () => {
       await latch.load();

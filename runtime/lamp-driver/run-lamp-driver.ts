@@ -60,7 +60,8 @@ export interface LampsOptions {
   readonly socket?: string;
   /**
    * The directory for the files that record latched faults, so that an intersection keeps flashing
-   * after a restart. Defaults to a subdirectory of the user's state directory.
+   * after a restart. Defaults to a subdirectory of the user's state directory. Real lamps also keep a
+   * copy in the `folder` of their hardware.
    */
   readonly latch?: string;
   /**
@@ -301,7 +302,18 @@ const openAll = async (
     const stored = new DriverStoredState(target, {
       folder: latch,
       file: options.file,
-      realIn: isReal(hardware) ? district : undefined,
+      real:
+        hardware && isReal(hardware)
+          ? {
+              district,
+              intersection: target.id,
+              node: target.node,
+              hardware,
+              home: latch,
+              isHomeFixed: options.latch !== undefined,
+              isHomeWritable: latchError === undefined,
+            }
+          : undefined,
       keys,
       report: (message) => safeReport({ kind: 'error', intersection: target.id, message }),
       reportFileError,

@@ -4,7 +4,6 @@
  * It refuses lamps that their driver has left dark by order, because people may be working on them.
  */
 import { existsSync } from 'node:fs';
-import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { bulbDirectoryOf, fileHardware } from '../../cabinet/hardware/file-hardware.ts';
 import type { AnyHardware } from '../../cabinet/hardware/hardware.ts';
@@ -19,7 +18,7 @@ import type { District } from '../../protocol/district/resolved-district.ts';
 import { suggestCommand } from '../../protocol/suggested-command.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { latchFolder } from '../files/state-folder.ts';
-import { findDarkRecord } from './driver-command-record.ts';
+import { findBulbRecords, revisionOf } from './bulb-records.ts';
 import { assertCanDrivePins } from './lamp-hardware.ts';
 
 export interface LampTestOptions {
@@ -54,16 +53,25 @@ const openHardware = async ({ district, intersection, folder }: LampTestOptions)
   throw new OperatorError(warnings.join('\n'));
 };
 
-const assertNotOrderedDark = async (options: LampTestOptions): Promise<void> => {
-  const { district, intersection, folder, latch } = options;
+const assertNotOrderedDark = async (
+  options: LampTestOptions,
+  hardware: AnyHardware,
+): Promise<void> => {
+  const { district, intersection, latch: home = latchFolder(district) } = options;
   const { id } = intersection;
-  // The shipped systemd unit has its latch directory beside the bulbs.
-  const usual = [latchFolder(district), resolve(folder, '..', 'latch')];
-  const record = await findDarkRecord(latch === undefined ? usual : [latch, ...usual], id);
-  if (record === undefined) return;
+  const records = await findBulbRecords({ district, intersection: id, hardware, home });
+  const damaged = records.find(({ isDamaged }) => isDamaged);
+  if (damaged)
+    throw new OperatorError(
+      `${damaged.file} is damaged, so ${id} may be ordered dark; delete the file if nobody works on the lamps`,
+    );
+  const dark = records.find(
+    (one) => one.record.isDark && revisionOf(one) === revisionOf(records[0]),
+  );
+  if (!dark) return;
   const end = suggestCommand({ name: 'order', operands: [id, 'normal'] });
   throw new OperatorError(
-    `${id} is ordered dark (${record}), so people may be working on its lamps; once they have ` +
+    `${id} is ordered dark (${dark.file}), so people may be working on its lamps; once they have ` +
       `finished, start its lamp driver and its node, and end the order with ${end}`,
   );
 };
@@ -92,7 +100,7 @@ export const runLampTest = async (options: LampTestOptions) => {
     throw error instanceof CabinetError ? new OperatorError(error.message) : error;
   });
   try {
-    await assertNotOrderedDark(options);
+    await assertNotOrderedDark(options, hardware);
     const signal = await options.confirm();
     const endPulse = feedWatchdog(hardware);
     const onStep = async (step: LampStep) => {

@@ -129,3 +129,23 @@ test('real lamps that are ordered dark stay dark while their driver restarts', L
   await start('order x1 normal town.json').ended(90_000);
   await waitForLamp(second, 'green');
 });
+
+test('a new discovery port does not end a dark order', LINUX, async () => {
+  const startCabinet = () =>
+    [
+      start('lamps town.json --driver files:pins --json'),
+      start('node town.json n1 --insecure --lamps own --json'),
+    ] as const;
+  const first = startCabinet();
+  await waitForLamp(first[0], 'green');
+  expect(await start('order x1 dark town.json').ended(90_000)).toBe(0);
+  for (const child of first) child.signal('SIGTERM');
+  await Promise.all(first.map((child) => child.ended(60_000)));
+  sandbox.file('town.json', { ...acceptAllTimes(crossroads(1, discoveryPort(1))), expect: 1 });
+  const [driver, node] = startCabinet();
+  await node.until('the wait', () => node.stdout.includes('damagedStore'), 60_000);
+  await waitForLamp(driver, 'dark');
+  expect(new Set(listShown(driver))).toEqual(new Set(['dark']));
+  expect(await start('clear x1 town.json --accept-lost-orders').ended(60_000)).toBe(0);
+  await waitForLamp(driver, 'green');
+});

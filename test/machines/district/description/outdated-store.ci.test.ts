@@ -100,3 +100,32 @@ test('the count of another store, as before a merge or a recovery, stops no cabi
   host.powerOn();
   expect(await showsGreen()).toBe(true);
 });
+
+test('after its driver has moved, a lone crossing with another store waits once', async () => {
+  const { host, showsGreen, readStatus } = await setUp(1);
+  host.powerOff();
+  const storeVersion = { store: 'elsewhere', count: 1, isExclusive: true };
+  host.commands = { ...host.commands, storeVersion };
+  host.powerOn();
+  expect([await showsGreen(), readStatus()]).toEqual([false, 'damagedStore']);
+  host.node?.description?.acceptLostOrders();
+  expect(await showsGreen()).toBe(true);
+  host.powerOff();
+  host.powerOn();
+  expect(await showsGreen()).toBe(true);
+});
+
+test('after its driver has moved, a node with the same store starts, and ends the exclusion', async () => {
+  const { district, host, showsGreen } = await setUp(1);
+  for (const command of [DARK, END]) {
+    void host.node?.propose(command);
+    await district.pass(10_000);
+  }
+  host.powerOff();
+  const { storeVersion } = host.commands;
+  if (!storeVersion) throw new Error('the driver has no version');
+  host.commands = { ...host.commands, storeVersion: { ...storeVersion, isExclusive: true } };
+  host.powerOn();
+  expect(await showsGreen()).toBe(true);
+  expect(host.commands.storeVersion).toEqual(storeVersion);
+});
