@@ -22,7 +22,8 @@ import {
 import { locateDescription } from './driver-descriptions.ts';
 
 export interface RecordedLamps extends RealLamps {
-  readonly node: string;
+  /** Undefined at a shared intersection. */
+  readonly node: string | undefined;
   /** True if the operator has named `home`, which then depends neither on the file nor on the user. */
   readonly isHomeFixed: boolean;
   readonly isHomeWritable: boolean;
@@ -149,7 +150,7 @@ interface Past {
 }
 
 const digestLocation = ({ home, district, node }: RecordedLamps): string =>
-  digestOf([resolve(home), latchFolder(district), node]);
+  digestOf([resolve(home), latchFolder(district), node ?? null]);
 
 /**
  * Whatever has moved a record has probably moved the node's store too, so only the store that holds the
