@@ -320,12 +320,14 @@ export const facts = {
      * The fast through groups whose sensors do not cover the dilemma zone, and the share of their
      * drivers that recent ambers have caught there. `announced` lists every group with forecasts, and
      * the arrivals that its amber would meet in each coming second, as multiples of the mean flow.
+     * `unmeasured` lists the groups whose flow is unknown, and therefore presumed to be high.
      */
     dilemma: Type.Optional(
       Type.Object({
         share: Type.Number(),
         groups: Type.Array(Type.Object({ group: text, perS: Type.Number() })),
         announced: Type.Array(Type.Object({ group: text, factors: Type.Array(Type.Number()) })),
+        unmeasured: Type.Optional(Type.Array(text)),
       }),
     ),
     /** The green signal groups whose queue has yet to leave. */

@@ -201,10 +201,10 @@ given('a node', `
     says mode.changed {mode: adaptive}
     greens.mode = adaptive; greens.keepsCycle = true; limit.reason = null; interrupt.reason = null;
       reported.mode = adaptive; reported.reason = null
-  phases.assessed, isSynced false, needsCycle true → timing.adaptive & limit.none & interrupt.none
-    says mode.changed {mode: adaptive}
-    greens.mode = adaptive; greens.sensorMode = adaptive; limit.reason = null; interrupt.reason =
-      null; reported.mode = adaptive; reported.reason = null
+  phases.assessed, isSynced false, needsCycle true → timing.fixed & limit.noClusterTime & interrupt.none
+    says mode.changed {mode: fixed, reason: noClusterTime}
+    greens.mode = fixed; limit.reason = noClusterTime; interrupt.reason = null; reported.mode =
+      fixed; reported.reason = noClusterTime
   phases.assessed, detection absent, keepsTimetable true → timing.timetable & interrupt.none
     says mode.changed {mode: coordinated, reason: noSensors}
     greens.mode = coordinated; greens.runsProgram = true; greens.followsPlannedProgram = true;
@@ -319,7 +319,10 @@ given('a node; phases.assessed', `
       reported.reason = noSensors
   phases.assessed, needsCycle true → timing.adaptiveInCycle
     greens.sensorMode = null; greens.keepsCycle = true
-  phases.assessed, isSynced false, needsCycle true → stays
+  phases.assessed, isSynced false, needsCycle true → timing.fixed & limit.noClusterTime
+    says mode.changed {mode: fixed, reason: noClusterTime}
+    greens.mode = fixed; greens.sensorMode = null; limit.reason = noClusterTime; reported.mode =
+      fixed; reported.reason = noClusterTime
   phases.assessed, detection absent, keepsTimetable true → timing.timetable & limit.noSensors
     says mode.changed {mode: coordinated, reason: noSensors}
     greens.mode = coordinated; greens.sensorMode = null; greens.runsProgram = true;
@@ -394,6 +397,10 @@ given('a node; phases.assessed, control shared', `
     says mode.changed {mode: adaptive}
     greens.mode = adaptive; greens.keepsCycle = true; interrupt.mode = null; interrupt.reason =
       null; reported.mode = adaptive; reported.reason = null
+  phases.assessed, isSynced false, needsCycle true → limit.noClusterTime & interrupt.none
+    says mode.changed {mode: fixed, reason: noClusterTime}
+    limit.reason = noClusterTime; interrupt.mode = null; interrupt.reason = null; reported.mode =
+      fixed; reported.reason = noClusterTime
   phases.assessed, detection absent, keepsTimetable true → timing.timetable & limit.noSensors & interrupt.none
     says mode.changed {mode: coordinated, reason: noSensors}
     greens.mode = coordinated; greens.runsProgram = true; greens.followsPlannedProgram = true;
@@ -597,6 +604,9 @@ given('a node; phases.assessed, control coordinated, hasPlan false', `
 given('a node; phases.assessed, control coordinated, isSynced false', `
   in timing.actuated & limit.noClusterTime & interrupt.none
   phases.assessed, control coordinated, isSynced false → stays
+  phases.assessed, isSynced false, needsCycle true → timing.fixed
+    says mode.changed {mode: fixed, reason: noClusterTime}
+    greens.mode = fixed; greens.sensorMode = null; reported.mode = fixed
 `);
 
 given('a node; phases.assessed, control coordinated, runsFree true', `
@@ -623,6 +633,21 @@ given('a node; phases.assessed, needsCycle true', `
   phases.assessed, needsCycle true → stays
 `);
 
+given('a node; phases.assessed, isSynced false, needsCycle true', `
+  in timing.fixed & limit.noClusterTime & interrupt.none
+  phases.assessed, control shared → limit.none & interrupt.shared
+    says mode.changed {mode: shared, reason: sharedIntersection}
+    limit.reason = null; interrupt.mode = shared; interrupt.reason = sharedIntersection;
+      reported.mode = shared; reported.reason = sharedIntersection
+  phases.assessed, control coordinated, isSynced false → timing.actuated
+    says mode.changed {mode: actuated, reason: noClusterTime}
+    greens.mode = actuated; greens.sensorMode = actuated; reported.mode = actuated
+  phases.assessed, isSynced false, needsCycle true → stays
+  phases.assessed, detection absent, isSynced false → limit.noSensors
+    says mode.changed {mode: fixed, reason: noSensors}
+    limit.reason = noSensors; reported.reason = noSensors
+`);
+
 given('a node; phases.assessed, detection absent, keepsTimetable true', `
   in timing.timetable & limit.noSensors & interrupt.none
   phases.assessed, detection absent, runsFree true → timing.free
@@ -638,9 +663,8 @@ given('a node; phases.assessed, detection absent, keepsTimetable true', `
 
 given('a node; phases.assessed, detection absent, isSynced false', `
   in timing.fixed & limit.noSensors & interrupt.none
-  phases.assessed, control shared → limit.none & interrupt.shared
-    says mode.changed {mode: shared, reason: sharedIntersection}
-    limit.reason = null; interrupt.mode = shared; interrupt.reason = sharedIntersection;
-      reported.mode = shared; reported.reason = sharedIntersection
+  phases.assessed, isSynced false, needsCycle true → limit.noClusterTime
+    says mode.changed {mode: fixed, reason: noClusterTime}
+    limit.reason = noClusterTime; reported.reason = noClusterTime
   phases.assessed, detection absent, isSynced false → stays
 `);

@@ -102,6 +102,8 @@ export const modeMachine = setup({
     canCoordinate: when(canCoordinate),
     needsCycle: when(({ needsCycle = false }) => needsCycle),
     mustKeepCycle: and(['canAdapt', 'needsCycle', 'canCoordinate']),
+    canLeavePlan: and(['canAdapt', not('needsCycle')]),
+    lacksCycleTime: and(['canAdapt', 'needsCycle', not('canCoordinate')]),
     runsFree: when(({ runsFree = false }) => runsFree),
     actuatesFreely: when(
       (now) => now.control === 'coordinated' && !!now.runsFree && hasEstimate(now),
@@ -204,8 +206,8 @@ export const modeMachine = setup({
             target: '.adaptiveInCycle',
           },
           {
-            description: 'The traffic estimate is usable.',
-            guard: 'canAdapt',
+            description: 'The traffic estimate is usable, and no fast approach needs the plan.',
+            guard: 'canLeavePlan',
             target: '.adaptive',
           },
           {
@@ -333,6 +335,11 @@ export const modeMachine = setup({
             description: 'The sensor frame requests a stage.',
             guard: 'hasExternalController',
             target: '.externalController',
+          },
+          {
+            description: 'A fast approach needs the plan’s cycle, which has no cycle time.',
+            guard: 'lacksCycleTime',
+            target: '.noClusterTime',
           },
           { description: 'Nothing restricts the mode.', target: '.none' },
         ],

@@ -69,6 +69,8 @@ export const completeEstimate = (
   const dilemma = updateDilemmaExposure(previous.dilemma, neighbourhood, {
     ...observation,
     platoons,
+    diagnosis,
+    observedS: estimator.steps * read.stepS,
   });
   const splits = updateSplitFailures(previous.stopLineFlows, event, lamps);
   const estimate: TrafficEstimate = {

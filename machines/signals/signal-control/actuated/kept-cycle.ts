@@ -39,25 +39,27 @@ import type { Cycle, PlannedPhase } from './plan-windows.ts';
 import type { Demand } from './window-choice.ts';
 
 /**
- * True if adaptive control must keep the plan's cycle. An approach that fills its maximum green
- * needs a shorter one, because each of its ambers would cut a moving queue.
+ * True if adaptive control must keep the plan's cycle. Each fast approach whose dilemma zone no sensor
+ * covers needs it, unless measurements show that it is announced and light, or that it fills its maximum
+ * green. In that case each amber of a long cycle would cut a moving queue.
  */
 export const needsCycle = (state: ControllerState, { wasNeeded = false }): boolean => {
   const dilemma = state.expected?.dilemma;
   if (!dilemma || !allowsCycle(state)) return false;
   const edge = wasNeeded ? 'kept' : 'left';
-  return dilemma.groups.some(
-    ({ group, perS }) =>
-      perS * 3600 > (findFactors(dilemma, group) ? BUSY_APPROACH_VPH[edge] : 0) &&
-      perS * cycleMsOf(state) < CYCLE_SATURATION_MAX[edge] * 1000 * countServable(state, group),
-  );
+  return !dilemma.groups.every(({ group, perS }) => {
+    const isLight = !!findFactors(dilemma, group) && perS * 3600 <= BUSY_APPROACH_VPH[edge];
+    const isSaturated =
+      perS * cycleMsOf(state) >= CYCLE_SATURATION_MAX[edge] * 1000 * countServable(state, group);
+    return !dilemma.unmeasured?.includes(group) && (isLight || isSaturated);
+  });
 };
 
 /** True if the plan coordinates the intersection, and its description asks for no shorter cycle. */
 const allowsCycle = (state: ControllerState): boolean => {
   const { groups, pedestrianPriority, maxWaitS = DEFAULT_MAX_WAIT_S } = state.intersection;
-  const coordinated = findPlan(state)?.coordinated;
-  if (!coordinated || pedestrianPriority) return false;
+  const { coordinated, free } = findPlan(state) ?? {};
+  if (!coordinated || free || pedestrianPriority) return false;
   const limitsS = groups.flatMap((group) =>
     group.kind === 'vehicle' && coordinated.includes(group.id)
       ? (statedMaxGreenS(group) ?? [])
@@ -131,9 +133,16 @@ const canUseMoreTime = ({ isCoordinated, timing }: PlannedPhase): boolean =>
 
 const isRecalled = ({ recall }: Group): boolean => recall === 'maximum';
 
-/** The estimate adds a turn that waits for a gap, and a queue that stands before a short loop. */
-const hasQueue = ({ queued, lanes }: TrafficEstimate, isLit: (group: string) => boolean): boolean =>
+/**
+ * The estimate adds a turn that waits for a gap, and a queue that stands before a short loop. Nothing
+ * shows that the queue of an unmeasured approach has left.
+ */
+const hasQueue = (
+  { queued, lanes, dilemma }: TrafficEstimate,
+  isLit: (group: string) => boolean,
+): boolean =>
   queued !== undefined ||
+  !!dilemma?.unmeasured?.some(isLit) ||
   lanes.some(
     ({ vehicles: [first] }) => first && first.waitedS >= QUEUED_AFTER_S && first.groups.some(isLit),
   );

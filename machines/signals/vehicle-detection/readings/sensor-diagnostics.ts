@@ -45,6 +45,8 @@ export interface SensorState {
   readonly idleS: number;
   readonly longestIdleS: number;
   readonly pauses: number;
+  /** True once the sensor has detected a vehicle. One that is stuck from its start has not. */
+  readonly hasDetected: boolean;
   /**
    * How long the sensor has been continuously occupied, and how much of that time its signal was
    * green.
@@ -68,6 +70,8 @@ export interface SensorState {
 const MIN_IDLE_S = 300;
 const IDLE_FACTOR = 5;
 const PAUSES_MIN = 20;
+/** The same limits for silence that is no longer evidence of an empty road. */
+const DOUBTFUL_IDLE = { minS: 120, factor: 2 };
 /**
  * A loop that has never detected anything has no history to compare with. It fails after the longest
  * no-activity time of NTCIP 1202. Control allows for it much earlier (`presumed-flows.ts`).
@@ -189,6 +193,7 @@ const initialSensorState = {
   idleS: 0,
   longestIdleS: 0,
   pauses: 0,
+  hasDetected: false,
   coveredS: 0,
   coveredLitS: 0,
   clearS: 0,
@@ -312,6 +317,7 @@ const nextSensorState = (
       ? Math.max(previous.longestIdleS * LONGEST_IDLE_DECAY, previous.idleS)
       : previous.longestIdleS,
     pauses: Math.min(pauses, PAUSES_MIN),
+    hasDetected: previous.hasDetected || (isActive && !isCovered),
     coveredS: isCovered ? previous.coveredS + stepS : 0,
     coveredLitS: isCovered ? previous.coveredLitS + (isGreen ? stepS : 0) : 0,
     clearS: isCovered ? 0 : Math.min(CLEAR_S, previous.clearS + stepS),
@@ -337,6 +343,16 @@ const classifyFault = (
   const idleMax = Math.max(MIN_IDLE_S, IDLE_FACTOR * longestIdleS);
   return pauses >= PAUSES_MIN && idleS > idleMax ? 'noActivity' : null;
 };
+
+/**
+ * True if a sensor has shown that it works. A fault takes minutes to declare, and meanwhile looks like
+ * an empty road, so this gives up on a sensor earlier than `classifyFault` does.
+ */
+export const isMeasuring = (state: SensorState): boolean =>
+  state.fault === null &&
+  state.hasDetected &&
+  state.coveredLitS < COVERED_LIT_S_MAX &&
+  state.idleS <= Math.max(DOUBTFUL_IDLE.minS, DOUBTFUL_IDLE.factor * state.longestIdleS);
 
 const withoutFailed = (read: SensorFrame, excluded: readonly SensorState[]): SensorFrame => {
   const excludedNames = new Set(excluded.map(({ sensor }) => sensor));

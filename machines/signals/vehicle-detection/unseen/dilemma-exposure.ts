@@ -5,6 +5,9 @@
  * An amber catches the arrivals of three seconds. They are the mean flow, unless the upstream
  * neighbour has announced a platoon or a gap. The stop line says nothing about them: in SUMO, an
  * amber caught as many drivers after a gap there as during a moving queue.
+ *
+ * A low count is evidence of light traffic only if every lane has sensors that have shown that they
+ * work. Any other group is *unmeasured*, and counts as busy.
  */
 import { sumOf } from '../../../../protocol/arithmetic.ts';
 import { isGreen, type Lamps } from '../../../../protocol/cabinet/lamp.ts';
@@ -14,6 +17,7 @@ import { DILEMMA_ZONE_S, fastMovementsOf } from '../../intersection-model/fast-m
 import { freeSpeedOf } from '../../intersection-model/lane-index.ts';
 import {
   ANNOUNCED_S_MAX,
+  BUSY_APPROACH_VPH,
   DILEMMA_DECAY_S,
   DILEMMA_REACH_SHARE,
   UNANNOUNCED_SHARE,
@@ -24,7 +28,11 @@ import {
   type Neighbourhood,
   type Platoon,
 } from '../links/platoon-forecast.ts';
+import { type Diagnosis, isMeasuring } from '../readings/sensor-diagnostics.ts';
 import { findRangeM } from '../readings/sensor-range.ts';
+
+/** A flow is known after this time, in which a busy approach has about 100 vehicles. */
+const FLOW_KNOWN_AFTER_S = 300;
 
 export interface DilemmaExposure {
   /** The drivers that an amber would now catch, for each green signal group. */
@@ -42,6 +50,9 @@ interface Observation {
   readonly lamps: Lamps;
   readonly expected: Pick<TrafficEstimate, 'flows'>;
   readonly platoons: readonly Platoon[];
+  readonly diagnosis: Pick<Diagnosis, 'sensors' | 'forced' | 'recalled'>;
+  /** The time over which the flows have been averaged. */
+  readonly observedS: number;
 }
 
 /** The arrival times of the drivers that an amber would catch now, and in each further second. */
@@ -56,7 +67,7 @@ export const updateDilemmaExposure = (
   neighbourhood: Neighbourhood,
   observation: Observation,
 ): { exposure: DilemmaExposure; estimate: Pick<TrafficEstimate, 'dilemma'> } => {
-  const groups = listUnseenGroups(neighbourhood, observation);
+  const { groups, unmeasured } = listUnseenGroups(neighbourhood, observation);
   const flowPerS = sumOf(groups.map(({ perS }) => perS));
   if (flowPerS === 0) return { exposure: initialDilemmaExposure, estimate: {} };
   const { read, lamps } = observation;
@@ -73,7 +84,14 @@ export const updateDilemmaExposure = (
     }));
   return {
     exposure: { exposed, drivers, vehicles },
-    estimate: { dilemma: { share: drivers / vehicles, groups, announced } },
+    estimate: {
+      dilemma: {
+        share: drivers / vehicles,
+        groups,
+        announced,
+        ...(unmeasured.length > 0 && { unmeasured }),
+      },
+    },
   };
 };
 
@@ -83,13 +101,48 @@ type Dilemma = NonNullable<TrafficEstimate['dilemma']>;
 export const findFactors = ({ announced }: Pick<Dilemma, 'announced'>, group: string) =>
   announced.find((one) => one.group === group)?.factors;
 
-/** Lists the fast through groups whose sensors do not cover the dilemma zone. */
-const listUnseenGroups = ({ intersection }: Neighbourhood, { read, expected }: Observation) => {
+/**
+ * Lists the fast through groups whose sensors do not cover the dilemma zone, and those among them whose
+ * flow is unknown.
+ */
+const listUnseenGroups = ({ intersection }: Neighbourhood, observation: Observation) => {
+  const { read, expected, observedS } = observation;
   const reachS = DILEMMA_REACH_SHARE * DILEMMA_ZONE.untilS;
-  const unseen = fastMovementsOf(intersection).filter(
-    ({ lane, group }) => findRangeM(read, [group]) < reachS * freeSpeedOf(intersection, lane),
+  const unseen = new Set<string>();
+  const unmeasured = new Set<string>();
+  for (const { lane, group } of fastMovementsOf(intersection)) {
+    const isMeasured = isLaneMeasured(lane, group, observation);
+    // A loop covers only its own lanes. A camera need not report an empty lane.
+    const readings = read.readings.filter((one) => one.kind !== 'loop' || one.lanes.includes(lane));
+    const rangeM = findRangeM({ ...read, readings }, [group]);
+    if (isMeasured && rangeM >= reachS * freeSpeedOf(intersection, lane)) continue;
+    unseen.add(group);
+    if (!isMeasured || observedS < FLOW_KNOWN_AFTER_S) unmeasured.add(group);
+  }
+  const groups = expected.flows
+    .filter(({ group }) => unseen.has(group))
+    .map(({ group, perS }) => ({
+      group,
+      perS: unmeasured.has(group) ? Math.max(perS, BUSY_APPROACH_VPH.left / 3600) : perS,
+    }));
+  return { groups, unmeasured: [...unmeasured] };
+};
+
+/** True if the lane has a sensor, all of its sensors are measuring, and none of its group has failed. */
+const isLaneMeasured = (lane: string, group: string, { read, diagnosis }: Observation): boolean => {
+  const { sensors, forced, recalled } = diagnosis;
+  // The state of an advance loop names no lanes.
+  const loops = read.readings.flatMap((one) =>
+    one.kind === 'loop' && one.lanes.includes(lane) ? one.loop : [],
   );
-  return expected.flows.filter(({ group }) => unseen.some((one) => one.group === group));
+  const own = sensors.filter((one) => one.lanes.includes(lane) || loops.includes(one.sensor));
+  const lost = [...sensors.filter(({ fault }) => fault !== null), ...forced];
+  return (
+    own.length > 0 &&
+    own.every(isMeasuring) &&
+    !recalled.includes(group) &&
+    !lost.some(({ groups }) => groups.includes(group))
+  );
 };
 
 /** A link that is shorter than the dilemma zone announces nothing in time. */

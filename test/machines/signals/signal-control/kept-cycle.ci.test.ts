@@ -80,14 +80,6 @@ const { coordinated: _, ...pretimed } = plan;
 
 test.each<[string, Parameters<typeof run>[0], Parameters<typeof run>[1]]>([
   ['every fast approach is announced', (atS) => fast('2', 1080, announce('2', atS)), {}],
-  [
-    'the approach that nobody announces has no traffic',
-    (atS) => {
-      const { dilemma } = fast('2', 1080, announce('2', atS));
-      return { dilemma: { ...dilemma, groups: [...dilemma.groups, { group: '6', perS: 0 }] } };
-    },
-    {},
-  ],
   ['the fast approach fills its maximum green', () => fast('4', 340), { intersection: withLane }],
   ['the main street has a stated maximum', () => ({}), { intersection: adaptive({ 2: {} }) }],
   [
@@ -104,6 +96,34 @@ test.each<[string, Parameters<typeof run>[0], Parameters<typeof run>[1]]>([
 ])('the planner is free of the cycle if %s', (_, estimate, options) => {
   const endsS = listMainEndsS(run(estimate, { traffic: bothWait, ...options }));
   expect(endsS.length).toBeGreaterThan(YIELD_POINTS_S.length);
+});
+
+const unmeasured = ({ flows, dilemma }: ReturnType<typeof fast>) => ({
+  flows,
+  dilemma: { ...dilemma, unmeasured: flows.map(({ group }) => group) },
+});
+
+test.each<[string, Parameters<typeof run>[0], Parameters<typeof run>[1]]>([
+  [
+    'an approach that nobody announces has no counted traffic',
+    (atS) => {
+      const { dilemma } = fast('2', 1080, announce('2', atS));
+      return { dilemma: { ...dilemma, groups: [...dilemma.groups, { group: '6', perS: 0 }] } };
+    },
+    {},
+  ],
+  [
+    'an announced approach is unmeasured',
+    (atS) => unmeasured(fast('2', 900, announce('2', atS))),
+    {},
+  ],
+  [
+    'only a presumed flow fills a maximum green',
+    () => unmeasured(fast('4', 1200)),
+    { intersection: withLane },
+  ],
+])('a signal keeps the cycle if %s', (_, estimate, options) => {
+  expect(listMainEndsS(run(estimate, { traffic: bothWait, ...options }))).toEqual(YIELD_POINTS_S);
 });
 
 test('a signal returns to the cycle when its neighbour falls silent', () => {
@@ -193,6 +213,11 @@ test.each<[string, Partial<TrafficEstimate>]>([
   ['a vehicle that still waits', { lanes: [queue('4'), queue('2', 1, 30)] }],
 ])('the main street does not yield early with %s', (_, fields) => {
   const estimate = (atS: number) => ({ ...withGap([38, 52])(atS), ...fields });
+  expect(listMainEndsS(run(estimate, briefCalls))).toEqual(YIELD_POINTS_S);
+});
+
+test('an unmeasured main street does not yield early', () => {
+  const estimate = (atS: number) => unmeasured(withGap([38, 52])(atS));
   expect(listMainEndsS(run(estimate, briefCalls))).toEqual(YIELD_POINTS_S);
 });
 

@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { UNANNOUNCED_SHARE } from '../../../../../machines/signals/intersection-model/tuning.ts';
 import type { Platoon } from '../../../../../machines/signals/vehicle-detection/links/platoon-forecast.ts';
+import { diagnoseSensors } from '../../../../../machines/signals/vehicle-detection/readings/sensor-diagnostics.ts';
 import {
   initialDilemmaExposure,
   updateDilemmaExposure,
@@ -26,7 +27,7 @@ const estimateShare = ({
     lanes: [{ id: 'main', speedMps }],
   };
   const links = [{ from: 'up', to: intersection.id, lengthM, speedMps, toGroups: ['main'] }];
-  const loop = { lanes: ['main'], groups: ['main'], passed: 0, occupancy: 0, gapS: 9 };
+  const loop = { lanes: ['main'], groups: ['main'], passed: 1, occupancy: 0.1, gapS: 0 };
   const place = loopM > 0 ? 'advance' : 'stopLine';
   const read: SensorFrame = {
     sensing: 'loops',
@@ -34,6 +35,7 @@ const estimateShare = ({
     readings: [{ kind: 'loop', loop: 'l', place, distanceM: loopM, ...loop }],
   };
   const expected = { flows: [{ group: 'main', perS: FLOW_PER_S }] };
+  const diagnosis = diagnoseSensors([], read, { lamps: {}, forcedAmong: () => new Set() });
   let exposure = initialDilemmaExposure;
   let sum: number | undefined;
   for (let s = 0; s < 7200; s += 1) {
@@ -47,7 +49,8 @@ const estimateShare = ({
       receivedMs: at,
     };
     const lamps = { main: s % cycleS < cycleS / 2 ? 'green' : 'red' } as const;
-    const observation = { at, read, lamps, expected, platoons: isAnnounced ? [gap] : [] };
+    const platoons = isAnnounced ? [gap] : [];
+    const observation = { at, read, lamps, expected, platoons, diagnosis, observedS: 600 };
     const update = updateDilemmaExposure(exposure, { intersection, links }, observation);
     exposure = update.exposure;
     const share = update.estimate.dilemma?.share;
