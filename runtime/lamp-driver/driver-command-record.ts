@@ -66,7 +66,7 @@ export class DriverCommandRecord implements CommandRecordStore {
     const [newest] = records;
     const { record, latch } = newest ? await this.#continue(newest) : await this.#begin(copy);
     for (const { file } of records.filter(({ isDamaged }) => isDamaged))
-      this.#report(`${file} is damaged, so the lamps count as having run before`);
+      this.#report(`${file} is unusable, so the lamps count as having run before`);
     const reason = latch ?? this.#findStorageProblem(copy);
     if (reason !== undefined && this.latch.read() === undefined) void this.latch.write(reason);
     this.#record = {
