@@ -35,6 +35,7 @@ const WRITERS = {
     'gateways/rsmp/gateway/',
     'runtime/expected-sensors.ts',
     'runtime/io/disk-job.ts',
+    'runtime/lamp-driver/bulb-records.ts',
     'runtime/store/',
   ],
   'temporary files': [
