@@ -57,9 +57,7 @@ const createValidator = (schema: TSchema): ((value: unknown) => boolean) => {
 const validators = new WeakMap<TSchema, (value: unknown) => boolean>();
 
 const validatorOf = (schema: TSchema): ((value: unknown) => boolean) => {
-  const validate = validators.get(schema) ?? createValidator(schema);
-  validators.set(schema, validate);
-  return validate;
+  return validators.getOrInsertComputed(schema, () => createValidator(schema));
 };
 
 /**

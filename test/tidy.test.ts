@@ -12,7 +12,6 @@ import { nodeMachines } from '../machines/node.ts';
 import { otherMachines } from '../machines/other-machines.ts';
 import { facts } from '../protocol/cluster/local-events.ts';
 import { messages } from '../protocol/cluster/messages.ts';
-import { appendTo } from '../protocol/collections.ts';
 import { findMachineFile } from '../xstate-tools/test-generator/command/machine-file.ts';
 import {
   CLUSTER_IMPORTS,
@@ -59,7 +58,7 @@ const imports = sources.flatMap((source) =>
 /** Returns the files and packages that `entry` reaches through `loads`. */
 const findLoaded = (entry: string, loads: typeof imports): Set<string> => {
   const targets = new Map<string, string[]>();
-  for (const { from, to } of loads) appendTo(targets, from, to);
+  for (const { from, to } of loads) targets.getOrInsert(from, []).push(to);
   const loaded = new Set([entry]);
   for (const file of loaded) for (const to of targets.get(file) ?? []) loaded.add(to);
   return loaded;

@@ -12,7 +12,6 @@ import {
 } from '../../machines/district/alarms/watcher.ts';
 import { alarmTable } from '../../protocol/alarm-table.ts';
 import { createCause } from '../../protocol/alarms.ts';
-import { appendTo } from '../../protocol/collections.ts';
 import type { Clock } from '../bus/clock.ts';
 import type { AlarmTracker } from './alarm-tracker.ts';
 
@@ -37,7 +36,7 @@ export class AlarmRunner {
     this.#node = node;
     for (const watcher of watchers) {
       this.#states.set(watcher, watcher.initial);
-      for (const type of Object.keys(watcher.on)) appendTo(this.#routes, type, watcher);
+      for (const type of Object.keys(watcher.on)) this.#routes.getOrInsert(type, []).push(watcher);
     }
   }
 

@@ -11,7 +11,6 @@
 
 import { type AnyActorRef, type AnyStateMachine, type EventObject, fromCallback } from 'xstate';
 import type { BusEvent, Emitted, InboundMessage } from '../../protocol/cluster/event.ts';
-import { appendTo } from '../../protocol/collections.ts';
 import type { Trace } from './causality.ts';
 import { withTimestamp } from './event-timestamp.ts';
 
@@ -27,7 +26,7 @@ export const createRoutingTable = (
 ): RoutingTable => {
   const routes = new Map<string, string[]>();
   const subscribe = (id: string, types: readonly string[]) => {
-    for (const type of types) appendTo(routes, type, id);
+    for (const type of types) routes.getOrInsert(type, []).push(id);
   };
   for (const [id, machine] of Object.entries(machines)) subscribe(id, machine.events);
   for (const [id, types] of Object.entries(ioActors)) subscribe(id, types);

@@ -75,9 +75,7 @@ const validity = new WeakMap<Command, boolean>();
 /** The schema of a record does not cover its command. */
 const isUsable = (command: Command): boolean => {
   if (!isCabinetCommand(command)) return false;
-  const isValid = validity.get(command) ?? commandCheck.isValid(command);
-  validity.set(command, isValid);
-  return isValid;
+  return validity.getOrInsertComputed(command, () => commandCheck.isValid(command));
 };
 
 const listCommands = ({ registers }: State): Command[] =>

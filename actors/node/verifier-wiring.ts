@@ -24,9 +24,7 @@ export const readKeys = (seal: MessageAuthenticator | undefined): Keys => {
       return seal?.records?.status.root !== undefined;
     },
     isAuthorised: (command) => {
-      const result = results.get(command) ?? (!!seal && isAuthorised(command, seal));
-      results.set(command, result);
-      return result;
+      return results.getOrInsertComputed(command, () => !!seal && isAuthorised(command, seal));
     },
   };
 };

@@ -250,9 +250,7 @@ const unknownEvent: InspectedEvent = { type: '' };
 export const serialiseRecords = (records: readonly InspectionRecord[]): string[] => {
   const events = new Map<InspectedEvent, string>();
   const eventText = (event: InspectedEvent): string => {
-    const text = events.get(event) ?? serialiseEvent(event);
-    events.set(event, text);
-    return text;
+    return events.getOrInsertComputed(event, () => serialiseEvent(event));
   };
   return dropSupersededSnapshots(records).map((record) => {
     const { target, t } = record;

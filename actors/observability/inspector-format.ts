@@ -51,9 +51,7 @@ export const serialiseDefinition = (actor: object, name: string): string => {
   // XState callback actors also have a `config` property, but its value is a function instead of a
   // machine definition.
   if (typeof config !== 'object') return JSON.stringify({ id: name });
-  const serialised = definitions.get(config) ?? JSON.stringify(config, replaceFunctions);
-  definitions.set(config, serialised);
-  return serialised;
+  return definitions.getOrInsertComputed(config, () => JSON.stringify(config, replaceFunctions));
 };
 
 /**

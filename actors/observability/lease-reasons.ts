@@ -21,7 +21,6 @@ import {
 import { findStageOrderRequest } from '../../machines/signals/shared-intersection/requests.ts';
 import { isGreen, type Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Interval } from '../../protocol/cluster/right-of-way.ts';
-import { appendTo } from '../../protocol/collections.ts';
 import type { Group, Intersection } from '../../protocol/district/district.ts';
 import { isShared } from '../../protocol/district/queries.ts';
 import type { Hold, Termination } from '../../protocol/green-reasons.ts';
@@ -110,7 +109,7 @@ class LeaseReasons {
     const holds = new Map<string, string[]>();
     for (const group of ownGroupsOf(view)) {
       const rule = this.#startRules.has(group.id) && this.#findRules(view, group, at)?.hold;
-      if (rule) appendTo(holds, rule, group.id);
+      if (rule) holds.getOrInsert(rule, []).push(group.id);
     }
     return [...holds].map(([rule, groups]) => ({ rule, groups }));
   }

@@ -4,7 +4,6 @@
  * their order.
  */
 import type { FileKind } from '../../formats/file-kinds/file-kinds.ts';
-import { appendTo } from '../../protocol/collections.ts';
 import type { Slot } from './slots.ts';
 
 export interface Word {
@@ -45,7 +44,7 @@ export const arrangeWords = (
   const filled = new Map<Slot, string[]>();
   const place = ({ text }: Word, candidates: readonly Slot[]): boolean => {
     const slot = candidates.find((one) => one.isRepeatable || !filled.has(one));
-    if (slot) appendTo(filled, slot, text);
+    if (slot) filled.getOrInsert(slot, []).push(text);
     return slot !== undefined;
   };
   const placeFile = (word: Word): boolean =>

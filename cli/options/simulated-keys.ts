@@ -56,9 +56,7 @@ class SimulatedKeyring extends Keyring {
   override open(bytes: Uint8Array): AuthenticationResult {
     const signer = signers.get(bytes);
     if (signer === undefined) return super.open(bytes);
-    const result = this.#results.get(signer) ?? super.open(bytes);
-    this.#results.set(signer, result);
-    return result;
+    return this.#results.getOrInsertComputed(signer, () => super.open(bytes));
   }
 }
 

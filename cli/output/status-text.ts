@@ -9,7 +9,6 @@ import {
   type StatusField,
   statusFields,
 } from '../../protocol/cluster/status-fields.ts';
-import { appendTo } from '../../protocol/collections.ts';
 import { formatMode, type ModeReason } from '../../protocol/control-mode.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
@@ -208,7 +207,7 @@ const formatStatusFields = (nodes: readonly NodeStatus[], { isBrief }: { isBrief
     const byText = new Map<string, string[]>();
     for (const { node, [name]: value } of nodes) {
       if (value !== undefined && (!isBrief || field.isUnusual(value)))
-        appendTo(byText, field.format(value), node);
+        byText.getOrInsert(field.format(value), []).push(node);
     }
     const rows = [...byText].map(([text, ids]) => `${text}: ${ids.join(', ')}`);
     return rows.length > 0 ? [`\n${field.title}\n${rows.join('\n')}`] : [];

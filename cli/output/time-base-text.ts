@@ -1,5 +1,4 @@
 /** Formats the time base for `greenwave status`, and where each cabinet gets it from. */
-import { appendTo } from '../../protocol/collections.ts';
 import type { NodeStatus } from '../../runtime/operator/district-status.ts';
 import { formatLogTime } from './journal-text.ts';
 
@@ -31,7 +30,7 @@ export const formatTimeBases = (nodes: readonly NodeStatus[]): string[] => {
       localMs && (shownMs.find((ms) => Math.abs(ms - localMs) < SAME_TIME_MS) ?? localMs);
     if (sameMs !== undefined) shownMs.push(sameMs);
     const time = sameMs === undefined ? 'unknown' : formatLocalTime(sameMs, zoneMs);
-    appendTo(byText, `${time} (${describeSource(timeBase)})`, node);
+    byText.getOrInsert(`${time} (${describeSource(timeBase)})`, []).push(node);
   }
   const rows = [...byText].map(([text, ids]) => `${text}: ${ids.join(', ')}`);
   return rows.length > 0 ? [`\nLocal time\n${rows.join('\n')}`] : [];

@@ -1,5 +1,4 @@
 /** Formats the predicted times at which the signal groups of an intersection turn green. */
-import { appendTo } from '../../protocol/collections.ts';
 import { formatExpectedChange, type GroupForecast } from '../../protocol/signal-forecast.ts';
 
 /**
@@ -15,7 +14,7 @@ export const formatTimesToGreen = (groups: readonly GroupForecast[]): string => 
   });
   const texts = new Map<string, string[]>();
   for (const { group, text } of waiting.sort((a, b) => a.inMs - b.inMs)) {
-    appendTo(texts, text, group);
+    texts.getOrInsert(text, []).push(group);
   }
   return [...texts].map(([text, names]) => `${names.join(' ')} ${text}`).join(', ');
 };

@@ -121,8 +121,7 @@ export const parseArms = (description: Description, layout: LayoutName): Map<str
   for (const text of description.arm ?? []) {
     const [name = '', ...entries] = text.trim().split(/[:,;\s]\s*(?=[a-z]+=)/i);
     const id = parseChoice('the name in --arm NAME:KEY=VALUE', name, COMPASS);
-    const values = stated.get(id) ?? new Map<string, string>();
-    stated.set(id, values);
+    const values = stated.getOrInsertComputed(id, () => new Map());
     for (const entry of entries) addArmValue(values, entry, { id, layout });
   }
   const ids = listArmIds(description, layout, [...stated.keys()]);

@@ -169,10 +169,9 @@ class Output {
   }
 
   #open(type: 'udp4' | 'udp6'): Socket {
-    const socket =
-      this.#sockets.get(type) ?? createSocket(type).on('error', (error) => this.#report(error));
-    this.#sockets.set(type, socket);
-    return socket;
+    return this.#sockets.getOrInsertComputed(type, () =>
+      createSocket(type).on('error', (error) => this.#report(error)),
+    );
   }
 
   #report({ message }: Error): void {

@@ -5,7 +5,6 @@
  */
 
 import type { Problem } from '../assert.ts';
-import { appendTo } from '../collections.ts';
 import { memoise } from '../memoise.ts';
 import { checkFlash } from './check-flash.ts';
 import { checkSignalRules } from './check-signal-rules.ts';
@@ -162,7 +161,7 @@ export const conflictsOf = (intersection: Pick<Intersection, 'conflicts' | 'yiel
 /** Returns a function that tells whether an ordered pair is in a list. */
 const indexPairs = (pairs: readonly (readonly [string, string])[]) => {
   const rows = new Map<string, string[]>();
-  for (const [a, b] of pairs) appendTo(rows, a, b);
+  for (const [a, b] of pairs) rows.getOrInsert(a, []).push(b);
   return (a: string, b: string): boolean => rows.get(a)?.includes(b) ?? false;
 };
 

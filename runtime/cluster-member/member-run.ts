@@ -17,8 +17,7 @@ export const runMember = (
   onFailed: (reason: string) => void,
   clock: Clock = realClock,
 ): (() => void) => {
-  const departures = departuresByClock.get(clock) ?? new Map<string, Promise<void>>();
-  departuresByClock.set(clock, departures);
+  const departures = departuresByClock.getOrInsertComputed(clock, () => new Map());
   let isStopped = false;
   const joined = Promise.resolve(departures.get(key))
     .then(() => (isStopped ? undefined : start()))

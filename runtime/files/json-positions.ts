@@ -65,8 +65,7 @@ export const locatePaths = (text: string, paths: readonly Path[]): Position[] =>
 const addPath = (root: Place, path: Path): Place[] => {
   let place = root;
   const below = path.map((step) => {
-    const child = place.children.get(step) ?? { children: new Map() };
-    place.children.set(step, child);
+    const child = place.children.getOrInsertComputed(step, () => ({ children: new Map() }));
     place = child;
     return child;
   });

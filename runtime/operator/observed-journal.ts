@@ -222,14 +222,12 @@ export class ObservedJournal {
   }
 
   #recordOf(node: string): NodeRecord {
-    const record = this.#records.get(node) ?? {
+    return this.#records.getOrInsert(node, {
       lastWritten: '',
       seen: {},
       lastAt: undefined,
       intervalsMs: [],
-    };
-    this.#records.set(node, record);
-    return record;
+    });
   }
 }
 

@@ -3,7 +3,6 @@
  * alone follows what a district must believe: a value is replaced only by a command that has seen it.
  * The ledger reads nothing from the nodes, and shares no code with their merge.
  */
-import { appendTo } from '../../protocol/collections.ts';
 
 /** What a command sets, at one subject. */
 export type Setting =
@@ -51,7 +50,7 @@ export class CommandLedger {
   submit(setting: Setting, nodes: readonly string[], atMs: number): LedgerEntry {
     const entry = { ...setting, atMs, seen: this.heldBy(nodes) };
     this.#entries.push(entry);
-    for (const node of nodes) appendTo(this.#submitted, node, entry);
+    for (const node of nodes) this.#submitted.getOrInsert(node, []).push(entry);
     return entry;
   }
 

@@ -199,9 +199,7 @@ export class Invariants {
   }
 
   #getOrCreateRecord(name: string): ClusterRecord {
-    const record = this.groups.get(name) ?? createClusterRecord(name);
-    this.groups.set(name, record);
-    return record;
+    return this.groups.getOrInsertComputed(name, () => createClusterRecord(name));
   }
 
   #checkReportedLeader(node: ObservedNode, event: Emitted): void {
@@ -235,8 +233,7 @@ export class Invariants {
 
   #checkVote(node: ObservedNode, cluster: ClusterRecord, term: number, candidate: string): void {
     const voter = `${node.id} ${node.store} ${term}`;
-    const before = cluster.votes.get(voter) ?? candidate;
-    cluster.votes.set(voter, before);
+    const before = cluster.votes.getOrInsert(voter, candidate);
     if (before !== candidate) {
       const message = `voted for ${before} and for ${candidate} in term ${term}`;
       this.violate('one vote a term', node.id, message);

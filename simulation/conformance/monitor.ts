@@ -164,8 +164,7 @@ export class Monitor {
   #checkLeadership(received: ReceivedMessage, { id }: NodeUnderTest): void {
     if (isOfType(received, 'election.vote') && received.message.granted) {
       const { term } = received.message;
-      const first = this.#votes.get(term) ?? received.peer.id;
-      this.#votes.set(term, first);
+      const first = this.#votes.getOrInsert(term, received.peer.id);
       const detail = `the node voted for both ${first} and ${received.peer.id} in term ${term}`;
       this.#check('once', first === received.peer.id, received, detail);
     }

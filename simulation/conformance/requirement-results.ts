@@ -84,8 +84,6 @@ export class RequirementResults {
   }
 
   #tallyOf(id: RequirementId): Tally {
-    const tally = this.#tallies.get(id) ?? { times: 0 };
-    this.#tallies.set(id, tally);
-    return tally;
+    return this.#tallies.getOrInsert(id, { times: 0 });
   }
 }

@@ -8,7 +8,6 @@
  * there is one table for each combination of these two conditions.
  */
 
-import { appendTo } from '../../protocol/collections.ts';
 import type { NodeTransitions } from './node-transitions.ts';
 import type { NodeGraph, Reachability } from './reachable-node-states.ts';
 
@@ -136,7 +135,7 @@ const findPredecessors = (edges: NodeGraph['edges'], faultsLeft: number): Predec
   for (const [from, outgoing] of edges) {
     for (const { to, needs } of outgoing) {
       if ((needs & ~faultsLeft) !== 0 || to === from) continue;
-      appendTo(predecessors, to, from);
+      predecessors.getOrInsert(to, []).push(from);
     }
   }
   return predecessors;

@@ -127,9 +127,7 @@ export class NodeTransitions {
   }
 
   #cachedText(part: object): string {
-    const text = this.#texts.get(part) ?? canonicalText(part);
-    this.#texts.set(part, text);
-    return text;
+    return this.#texts.getOrInsertComputed(part, () => canonicalText(part));
   }
 
   /** Returns the representative of a local state's equivalence class. */

@@ -102,9 +102,7 @@ const refine = (behaviours: readonly Behaviour[]): readonly number[] => {
     const finer = new Map<string, number>();
     const next = behaviours.map((behaviour, position) => {
       const text = `${classes[position]}|${behaviour.next.map((at) => classes[at] ?? -1).join()}`;
-      const classId = finer.get(text) ?? finer.size;
-      finer.set(text, classId);
-      return classId;
+      return finer.getOrInsert(text, finer.size);
     });
     classes = next;
     if (finer.size === count) return classes;

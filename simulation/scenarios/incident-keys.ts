@@ -78,8 +78,7 @@ export class HolderKeys implements FieldKeys {
   }
 
   #load(name: string, role: 'board' | 'person'): MessageAuthenticator {
-    const file = this.#files.get(name) ?? this.#authority.add(name, role);
-    this.#files.set(name, file);
+    const file = this.#files.getOrInsertComputed(name, () => this.#authority.add(name, role));
     return file();
   }
 }

@@ -3,7 +3,6 @@
  * time to their delay.
  */
 
-import { appendTo } from '../../protocol/collections.ts';
 import type { Road, TurnChoice } from './road-network.ts';
 import { STEP_MS, type Vehicle } from './vehicle.ts';
 
@@ -23,7 +22,7 @@ export class Entrances {
 
   /** Queues a vehicle at the start of an entry road. */
   arrive(road: Road, arrival: WaitingVehicle): void {
-    appendTo(this.#waiting, road, arrival);
+    this.#waiting.getOrInsert(road, []).push(arrival);
   }
 
   /**

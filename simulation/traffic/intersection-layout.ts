@@ -4,7 +4,6 @@
  * north up. District files rarely specify this layout, so it is inferred from the other fields of
  * the file.
  */
-import { appendTo } from '../../protocol/collections.ts';
 import type { Group, Intersection, Link } from '../../protocol/district/district.ts';
 import {
   computeLaneRank,
@@ -81,7 +80,7 @@ const layOutHeads = (entries: readonly GroupApproaches[]): Head[] => {
   for (const head of [...onApproaches, ...atCorners]) {
     const isPedestrian = head.group.kind === 'pedestrian';
     const key = `${head.towards.x.toFixed(2)} ${head.towards.y.toFixed(2)} ${isPedestrian}`;
-    appendTo(byStreet, key, head);
+    byStreet.getOrInsert(key, []).push(head);
   }
   return [...byStreet.values()].flatMap((side) =>
     side

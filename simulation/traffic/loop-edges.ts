@@ -35,8 +35,7 @@ export class LoopEdges {
 
   /** Returns the detector's on and off edges during one step, in chronological order. */
   read({ loop, fromM, toM }: Loop, { vehicles, crossings, nowMs, vehicleM }: LaneStep) {
-    const occupants = this.#occupants.get(loop) ?? new Map<number, number | undefined>();
-    this.#occupants.set(loop, occupants);
+    const occupants = this.#occupants.getOrInsertComputed(loop, () => new Map());
     const edges: DetectorEdge[] = [];
     const addEdge = (isOn: boolean, agoS: number) => {
       edges.push({ loop, isOn, agoS: Math.min(STEP_S, Math.max(0, agoS)) });

@@ -5,7 +5,6 @@
 
 import type { SumoNetwork } from '../../formats/sumo/network/sumo-network.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
-import { appendTo } from '../../protocol/collections.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { ArrivalRecorder } from '../../simulation/traffic/arrivals-on-green.ts';
 import {
@@ -49,7 +48,7 @@ export class Recording {
   }
 
   show(intersection: string, lamps: Lamps, atMs: number): void {
-    appendTo(this.#changes, intersection, { atMs, lamps });
+    this.#changes.getOrInsert(intersection, []).push({ atMs, lamps });
   }
 
   observe(ms: number, sightings: readonly VehicleObservation[]): void {

@@ -46,8 +46,7 @@ export const trackCycleOccupancy = (
   const channels = new Map(used.map(({ channel }) => [channel, new Channel()]));
   const phases = new Map<number, PhaseCycles>();
   for (const { phase, channel } of used) {
-    const cycles = phases.get(phase) ?? new PhaseCycles(phase, emit);
-    phases.set(phase, cycles);
+    const cycles = phases.getOrInsertComputed(phase, () => new PhaseCycles(phase, emit));
     const detector = channels.get(channel);
     if (detector) cycles.addChannel(detector);
   }

@@ -5,7 +5,6 @@
 
 import type { Purpose } from '../../formats/event-log/detectors.ts';
 import { DETECTOR_ON, GREEN, RED, YELLOW } from '../../formats/event-log/event-codes.ts';
-import { appendTo } from '../../protocol/collections.ts';
 import type { Aggregator, Cabinet } from './measure.ts';
 
 export const ARRIVAL_CODES: readonly number[] = [GREEN, YELLOW, RED, DETECTOR_ON];
@@ -37,7 +36,7 @@ export const trackArrivals = (
   const phases = new Set(used.map(({ phase }) => phase));
   const phasesByChannel = new Map<number, number[]>();
   for (const { channel, phase } of used) {
-    appendTo(phasesByChannel, channel, phase);
+    phasesByChannel.getOrInsert(channel, []).push(phase);
   }
   const changes: Change[] = [];
   const unknown = new Set<number>();

@@ -10,7 +10,6 @@ import {
   WALK,
 } from '../../formats/event-log/event-codes.ts';
 import type { LogEvent } from '../../formats/event-log/log-event.ts';
-import { appendTo } from '../../protocol/collections.ts';
 import { INTERVAL_KINDS, type IntervalKind } from './interval-kinds.ts';
 
 export interface Interval {
@@ -40,7 +39,7 @@ const INSTANT_MS = 60_000;
 const kindsByCode = new Map<number, IntervalKind[]>();
 for (const kind of INTERVAL_KINDS) {
   for (const code of new Set([kind.begin, ...kind.end, ...kind.abort])) {
-    appendTo(kindsByCode, code, kind);
+    kindsByCode.getOrInsert(code, []).push(kind);
   }
 }
 

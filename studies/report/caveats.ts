@@ -1,6 +1,5 @@
 /** Lists what the mean delay hides, and what could change a reader's mind about a result. */
 
-import { appendTo } from '../../protocol/collections.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 import { computeMean } from '../comparison/statistics.ts';
 import { describeUnservedCounts, findUnservedCounts } from '../comparison/unserved-counts.ts';
@@ -50,7 +49,8 @@ const describeImport = ({ after: { importWarnings = [] } }: Pair): Content =>
  */
 export const renderImportWarnings = ({ after: { importWarnings = [] } }: Pair): Content => {
   const locations = new Map<string, string[]>();
-  for (const { location, message } of importWarnings) appendTo(locations, message, location);
+  for (const { location, message } of importWarnings)
+    locations.getOrInsert(message, []).push(location);
   const items = [...locations].map(
     ([message, own]) => html`<li>${own.join(', ')}: ${message}</li>`,
   );

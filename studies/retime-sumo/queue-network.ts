@@ -184,8 +184,7 @@ export const buildQueueNetwork = (
     )
     .map((trip): ModelTrip => {
       const key = `${trip.vehicleClass} ${trip.departLane} ${trip.edges.join(' ')}`;
-      const entry = routes.get(key) ?? buildRoute(trip);
-      routes.set(key, entry);
+      const entry = routes.getOrInsertComputed(key, () => buildRoute(trip));
       return { departS: trip.departS, spacingM: spacingOf(trip), entry };
     });
   for (const [connection, exit] of connectionExits.entries) {
@@ -231,9 +230,7 @@ class Cache<Key, Value> {
   }
 
   get(key: Key): Value {
-    const value = this.entries.get(key) ?? this.#create(key);
-    this.entries.set(key, value);
-    return value;
+    return this.entries.getOrInsertComputed(key, () => this.#create(key));
   }
 }
 

@@ -9,7 +9,6 @@
  */
 
 import { roundToMs, sumOf } from '../../protocol/arithmetic.ts';
-import { appendTo } from '../../protocol/collections.ts';
 import type { ExistingLight } from './existing-lights.ts';
 import { computeHeadwayS, type QueueModel } from './queue-model.ts';
 import { CAR_SPACING_M, type Queue } from './queue-network.ts';
@@ -51,7 +50,7 @@ export const measureLaneFlows = (
         headwayS: computeHeadwayS(CAR_SPACING_M, exit) * (headwayFactors[index] ?? 1),
         weights,
       };
-      appendTo(lanes, exit.queue, stream);
+      lanes.getOrInsert(exit.queue, []).push(stream);
     }
   }
   return [...lanes.values()];

@@ -8,7 +8,6 @@ import { readFileSync } from 'node:fs';
 import { nodeMachines } from '../../machines/node.ts';
 import { facts } from '../../protocol/cluster/local-events.ts';
 import { commandTable } from '../../protocol/cluster/log-commands.ts';
-import { appendTo } from '../../protocol/collections.ts';
 import { journalTable, UNJOURNALED_FACTS } from '../../protocol/journal/journal.ts';
 import { resolvePackagePath } from '../../runtime/files/installation.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
@@ -48,7 +47,7 @@ export const groupByTopic = <T extends readonly [string, unknown]>(
   entries: readonly T[],
 ): readonly (readonly [topic: string, entries: readonly T[]])[] => {
   const byTopic = new Map<string, T[]>(FIRST_TOPICS.map((topic) => [topic, []]));
-  for (const entry of entries) appendTo(byTopic, topicOf(entry[0]), entry);
+  for (const entry of entries) byTopic.getOrInsert(topicOf(entry[0]), []).push(entry);
   return [...byTopic].filter(([, found]) => found.length > 0);
 };
 
@@ -95,7 +94,7 @@ export const journalFields = (): string => {
     for (const { name, schema: field } of fieldsOf(schema)) {
       if (!field.description) continue;
       const row = `\`${name}\` | ${field.description}`;
-      appendTo(kindsByRow, row, `\`${kind}\``);
+      kindsByRow.getOrInsert(row, []).push(`\`${kind}\``);
     }
   }
   const count = Object.keys(journalTable).length;

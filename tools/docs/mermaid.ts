@@ -3,7 +3,6 @@
  * transitions are listed below the diagram, because drawing them as arrows would obscure the other
  * transitions.
  */
-import { appendTo } from '../../protocol/collections.ts';
 import type {
   Chart,
   ChartState,
@@ -56,7 +55,7 @@ const formatArrows = (transitions: readonly ChartTransition[], toStateId: StateI
     const { from, to } = transition;
     if (to === undefined || (from === to && !transition.isReentry)) continue;
     const arrow = `${toStateId(from)} --> ${toStateId(to)}`;
-    appendTo(labels, arrow, formatLabel(transition));
+    labels.getOrInsert(arrow, []).push(formatLabel(transition));
   }
   return [...labels].map(([arrow, lines]) => `  ${arrow} : ${[...new Set(lines)].join('<br/>')}`);
 };

@@ -258,8 +258,7 @@ export class UnicastGroup {
   #recordRejection(from: Address): void {
     if (this.#rejectedSinceMs.size >= CREDITS_MAX) this.#rejectedSinceMs.clear();
     const [key, nowMs] = [formatAddress(from), performance.now()];
-    const sinceMs = this.#rejectedSinceMs.get(key) ?? nowMs;
-    this.#rejectedSinceMs.set(key, sinceMs);
+    const sinceMs = this.#rejectedSinceMs.getOrInsert(key, nowMs);
     if (nowMs - sinceMs >= KEY_REJECTION_MS) this.#options.onKeyRejected?.(from.host);
   }
 

@@ -3,7 +3,6 @@
  * and log indices can be compared only within one. A journal that begins late does not name the
  * cluster, so an unknown cluster matches any.
  */
-import { appendTo } from '../../protocol/collections.ts';
 import type { DistrictView, NodeView } from './district-view.ts';
 import { formatIds } from './wording.ts';
 
@@ -25,7 +24,7 @@ export const clusterOf = (
 export const listClusters = ({ nodes }: DistrictView): Cluster[] => {
   const members = new Map<string, string[]>();
   for (const { node, group, isRetired } of nodes.values())
-    if (group && !isRetired) appendTo(members, group, node);
+    if (group && !isRetired) members.getOrInsert(group, []).push(node);
   return [...members]
     .map(([name, ids]) => ({ name, nodes: ids }))
     .sort((a, b) => b.nodes.length - a.nodes.length);

@@ -44,8 +44,7 @@ export class OlderSteps<Step extends { readonly sequence: number }> {
     size: { readonly chars: number; readonly status: string },
   ): void {
     const chars = Math.max(size.chars, STEP_CHARS_MIN);
-    const queue = this.#queues.get(actorId) ?? { entries: [], chars: 0, status: size.status };
-    this.#queues.set(actorId, queue);
+    const queue = this.#queues.getOrInsert(actorId, { entries: [], chars: 0, status: size.status });
     queue.entries.push({ step, chars });
     queue.chars += chars;
     queue.status = size.status;

@@ -19,7 +19,6 @@ import {
 import type { LogEvent } from '../../formats/event-log/log-event.ts';
 import { GapTracker } from '../../formats/event-log/log-gaps.ts';
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
-import { appendTo } from '../../protocol/collections.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { EndReason, GreenEnd } from '../model/measures/green-ends.ts';
@@ -52,8 +51,7 @@ export const convertEventLog = (
   const lampsByDevice = new Map<string, Record<string, Lamp>>();
   for (const event of events) {
     if (!LAMPS.has(event.code)) continue;
-    const lamps = lampsByDevice.get(event.device) ?? {};
-    lampsByDevice.set(event.device, lamps);
+    const lamps = lampsByDevice.getOrInsert(event.device, {});
     lamps[groupOf(event)] = 'red';
   }
   const intersections = [...lampsByDevice].map(([id, lamps], k) =>
@@ -137,16 +135,12 @@ const collectPhaseData = (
   for (const { device, phase, purpose, channel } of detectors) {
     if (purpose !== 'Advance') continue;
     const at = key(device, channel);
-    appendTo(phases, at, `${phase}`);
+    phases.getOrInsert(at, []).push(`${phase}`);
   }
   const byDevice = new Map<string, Map<string, { arrivals: number[]; ends: GreenEnd[] }>>();
   const getOrCreatePhase = (device: string, group: string) => {
-    const byGroup =
-      byDevice.get(device) ?? new Map<string, { arrivals: number[]; ends: GreenEnd[] }>();
-    byDevice.set(device, byGroup);
-    const phase = byGroup.get(group) ?? { arrivals: [], ends: [] };
-    byGroup.set(group, phase);
-    return phase;
+    const byGroup = byDevice.getOrInsertComputed(device, () => new Map());
+    return byGroup.getOrInsert(group, { arrivals: [], ends: [] });
   };
   for (const { at, device, code, parameter } of events) {
     const reason = REASONS.get(code);

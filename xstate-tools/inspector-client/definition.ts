@@ -57,10 +57,8 @@ const definitions = new WeakMap<object, Definition>();
 let revisionCount = 0;
 
 export const readDefinition = (config: object): Definition => {
-  const result = definitions.get(config) ?? {
+  return definitions.getOrInsertComputed(config, () => ({
     definition: JSON.stringify(convertPart(config)),
     revision: revisionCount++,
-  };
-  definitions.set(config, result);
-  return result;
+  }));
 };

@@ -169,8 +169,7 @@ export const buildSuite = (
   }
   for (const { start, given, before, when, after } of selectSteps(exploration, onProgress)) {
     const text = abbreviateMoves(startNames.get(start) ?? start, given.map(nameOf));
-    const draft = drafts.get(text) ?? { before, rows: new Map() };
-    drafts.set(text, draft);
+    const draft = drafts.getOrInsertComputed(text, () => ({ before, rows: new Map() }));
     // Two searches may reach the same state. Timers are compared by identity, so all rows of a
     // table must start from the same object.
     draft.rows.set(nameOf(when), before === draft.before ? after : run.apply(draft.before, when));

@@ -41,8 +41,7 @@ export const inferPayload = (
     if (typeof key === 'symbol' || key === 'toJSON') return undefined;
     const [, kind] = KINDS_BY_METHOD.find(([pattern]) => pattern.test(key)) ?? [];
     if (kind && usage.kind !== 'array') usage.kind = kind;
-    const field = usage.fields.get(key) ?? { fields: new Map() };
-    usage.fields.set(key, field);
+    const field = usage.fields.getOrInsertComputed(key, () => ({ fields: new Map() }));
     return new Proxy(() => '', { get: (_, next) => read(field, next) });
   };
   const root: Usage = { fields: new Map() };

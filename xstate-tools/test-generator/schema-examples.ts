@@ -116,8 +116,7 @@ export const generateExamples = (
   const valuesFor = (field: string, fieldSchema: Schema, partial: Fields): readonly unknown[] => {
     const chosen = choose(field, partial);
     if (chosen) return chosen;
-    const values = derived.get(field) ?? generateValues(fieldSchema, choose);
-    derived.set(field, values);
+    const values = derived.getOrInsertComputed(field, () => generateValues(fieldSchema, choose));
     return required.includes(field) ? values : [...values, undefined];
   };
   /**

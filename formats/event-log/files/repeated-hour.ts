@@ -7,7 +7,6 @@
  * out if the greens show that it is merged. Otherwise it causes a warning, because the time zone is
  * unknown.
  */
-import { appendTo } from '../../../protocol/collections.ts';
 import { GREEN, YELLOW } from '../event-codes.ts';
 import { HOUR_MS, hourOf, type LogEvent } from '../log-event.ts';
 import { formatDistinct, formatTime } from '../message-text.ts';
@@ -109,7 +108,7 @@ export class RepeatedHourSorter {
   /** @param logs The devices of each log. */
   constructor(logs: readonly ReadonlyMap<string, DeviceSummary>[]) {
     for (const [device, summary] of logs.flatMap((devices) => [...devices])) {
-      appendTo(this.#summaries, device, summary);
+      this.#summaries.getOrInsert(device, []).push(summary);
     }
   }
 
@@ -139,7 +138,9 @@ export class RepeatedHourSorter {
     const events = this.#unchecked.splice(0);
     const local = events.filter(({ offsetMinutes }) => offsetMinutes === undefined);
     for (const [device, own] of Map.groupBy(local, ({ device }) => device)) {
-      appendTo(hasInterleavedGreens(own) ? this.#merged : this.#ambiguous, this.#hour, device);
+      (hasInterleavedGreens(own) ? this.#merged : this.#ambiguous)
+        .getOrInsert(this.#hour, [])
+        .push(device);
     }
     const merged = new Set(this.#merged.get(this.#hour));
     return events

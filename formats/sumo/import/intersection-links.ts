@@ -8,7 +8,6 @@
  */
 
 import { roundToHundredths } from '../../../protocol/arithmetic.ts';
-import { appendTo } from '../../../protocol/collections.ts';
 import type { Link } from '../../../protocol/district/district.ts';
 import { createInternalLengthLookup } from '../network/internal-lanes.ts';
 import type { SumoConnection, SumoEdge, SumoNetwork } from '../network/sumo-network.ts';
@@ -68,7 +67,7 @@ const buildRoadGraph = (network: SumoNetwork, lights: RoadGraph['lights']): Road
   for (const connection of connections) {
     const { from, to, direction } = connection;
     if (direction !== 't' && isStreet(edges.get(from)) && isStreet(edges.get(to))) {
-      appendTo(leaving, from, connection);
+      leaving.getOrInsert(from, []).push(connection);
     }
   }
   return { lights, edges, leaving, insideM: createInternalLengthLookup(network) };

@@ -8,7 +8,6 @@
  * `signal-groups.ts`). One link index may control several connections. A relation between two
  * indices must then hold for all their connections, so any ambiguity is treated as a conflict.
  */
-import { appendTo } from '../../../protocol/collections.ts';
 import type { DrivingSide, Group } from '../../../protocol/district/district.ts';
 import type { Warning } from '../../import/imported-district.ts';
 import { computeApproach } from '../network/approach-names.ts';
@@ -132,15 +131,13 @@ interface LightDraft {
 }
 
 const getOrCreateDraft = (drafts: Map<string, LightDraft>, id: string): LightDraft => {
-  const draft = drafts.get(id) ?? {
+  return drafts.getOrInsertComputed(id, () => ({
     programs: [],
     movements: [],
     positions: [],
     junctions: new Map(),
     relations: new Map(),
-  };
-  drafts.set(id, draft);
-  return draft;
+  }));
 };
 
 const NO_RELATION: Relation = {
@@ -201,8 +198,8 @@ const createRowLister = ({ edges, connections }: SumoNetwork) => {
     // junction's right-of-way matrix.
     const hasRow =
       use(to) !== 'walkingarea' && (use(from) !== 'walkingarea' || use(to) === 'crossing');
-    if (hasRow) appendTo(outgoingByLane, lane, connection);
-    else if (use(from) === 'crossing') appendTo(reverseCrossings, from, connection);
+    if (hasRow) outgoingByLane.getOrInsert(lane, []).push(connection);
+    else if (use(from) === 'crossing') reverseCrossings.getOrInsert(from, []).push(connection);
   }
   return ({ incoming }: SumoJunction): SumoConnection[][] =>
     incoming
@@ -284,8 +281,7 @@ const mergeRelation = (
   [a, b]: readonly [number, number],
   added: Relation,
 ) => {
-  const row = relations.get(a) ?? new Map<number, Relation>();
-  relations.set(a, row);
+  const row = relations.getOrInsertComputed(a, () => new Map());
   const existing = row.get(b) ?? NO_RELATION;
   row.set(b, {
     isFoe: existing.isFoe || added.isFoe,

@@ -50,8 +50,10 @@ export async function* convertToCsv(
       const row = [...(open.at(-1) ?? [])];
       isInnermost = open.length > 0;
       for (const [attribute, value] of isInnermost ? Object.entries(attributes) : []) {
-        const column = columns.get(`${name}_${attribute}`) ?? { index: columns.size, attribute };
-        columns.set(`${name}_${attribute}`, column);
+        const column = columns.getOrInsert(`${name}_${attribute}`, {
+          index: columns.size,
+          attribute,
+        });
         row[column.index] = value;
       }
       open.push(row);

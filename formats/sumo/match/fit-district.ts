@@ -3,7 +3,6 @@
  * traffic light. One intersection may have several traffic lights, for example where one controller
  * serves both sides of a motorway. Exports and runs both use this match.
  */
-import { appendTo } from '../../../protocol/collections.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { streetOf } from '../../../protocol/district/queries.ts';
 import { formatList } from '../../../protocol/list-text.ts';
@@ -98,7 +97,7 @@ const matchMovements = ({ groups }: Intersection, { findSignals }: SignalIndex) 
         const links = linksByLight.get(light) ?? { heads: new Map(), movements: new Map() };
         const mayTurn = movement.stopThenTurn === true && links.heads.get(link)?.mayTurn !== false;
         links.heads.set(link, { group, kind, mayTurn, hasPriority: false });
-        appendTo(links.movements, link, movement);
+        links.movements.getOrInsert(link, []).push(movement);
         linksByLight.set(light, links);
       }
     }

@@ -6,7 +6,6 @@
  * the same streets these nodes are junctions, possibly with further junctions between them where
  * turn bays begin.
  */
-import { appendTo } from '../../../protocol/collections.ts';
 import type { Group, Intersection } from '../../../protocol/district/district.ts';
 import { streetOf } from '../../../protocol/district/queries.ts';
 import type { SumoConnection, SumoNetwork } from '../network/sumo-network.ts';
@@ -46,8 +45,8 @@ export const indexSignals = (network: SumoNetwork): SignalIndex => {
   for (const connection of network.connections) {
     const { from, fromLane, to, toLane, signal } = connection;
     if (!signal) continue;
-    appendTo(byLanes, `${from}_${fromLane} ${to}_${toLane}`, signal);
-    appendTo(byJunction, network.edges.get(from)?.end ?? '', connection);
+    byLanes.getOrInsert(`${from}_${fromLane} ${to}_${toLane}`, []).push(signal);
+    byJunction.getOrInsert(network.edges.get(from)?.end ?? '', []).push(connection);
   }
   const { before, after, isEnd } = createJunctionTracers(network);
   const findSignals = ({ from, to, direction }: Movement): Signal[] => {
@@ -88,8 +87,8 @@ const createJunctionTracers = ({ edges, connections }: SumoNetwork) => {
   const successors = new Map<string, string[]>();
   for (const { from, to, direction } of connections) {
     if (direction === 't' || [from, to].some((id) => edges.get(id)?.use !== 'normal')) continue;
-    if (!predecessors.get(to)?.includes(from)) appendTo(predecessors, to, from);
-    if (!successors.get(from)?.includes(to)) appendTo(successors, from, to);
+    if (!predecessors.get(to)?.includes(from)) predecessors.getOrInsert(to, []).push(from);
+    if (!successors.get(from)?.includes(to)) successors.getOrInsert(from, []).push(to);
   }
   const createTracer =
     (adjacency: ReadonlyMap<string, string[]>, side: 'start' | 'end') => (edge: string) => {

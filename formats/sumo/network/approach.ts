@@ -4,7 +4,6 @@
  */
 
 import { SENSOR_RANGE_M } from '../../../protocol/cabinet/sensor-readings.ts';
-import { appendTo } from '../../../protocol/collections.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { createInternalLengthLookup } from './internal-lanes.ts';
 import type { SumoConnection, SumoLane, SumoNetwork } from './sumo-network.ts';
@@ -96,7 +95,7 @@ const createUpstreamTracer = (network: SumoNetwork): ((lane: SumoLane) => Approa
   for (const connection of connections) {
     const lane = edges.get(connection.to)?.lanes[connection.toLane]?.id;
     if (lane === undefined || edges.get(connection.from)?.use !== 'normal') continue;
-    appendTo(incomingByLane, lane, connection);
+    incomingByLane.getOrInsert(lane, []).push(connection);
   }
   return (lane) => {
     const segments: ApproachSegment[] = [];
@@ -132,7 +131,7 @@ const createFeederTracer = ({
     const next = via ?? edges.get(to)?.lanes[toLane]?.id;
     // A vehicle before another stop line waits for that signal.
     if (!lane || next === undefined || signal || edges.get(from)?.use === 'walkingarea') continue;
-    appendTo(predecessors, next, lane);
+    predecessors.getOrInsert(next, []).push(lane);
   }
   return (approach) => {
     const reachM = (approach.stopOffsetM ?? 0) + FEEDER_REACH_M;

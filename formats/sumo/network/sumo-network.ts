@@ -284,9 +284,7 @@ const parseBits = (row: string): Set<number> =>
  * Interns a value to save memory, because a city's network repeats a few values millions of times.
  */
 const intern = <K, V>(cache: Map<K, V>, key: K, create: (key: K) => V): V => {
-  const value = cache.get(key) ?? create(key);
-  cache.set(key, value);
-  return value;
+  return cache.getOrInsertComputed(key, () => create(key));
 };
 
 /**

@@ -64,8 +64,13 @@ const scoreCandidates = (nodes: NodeHours, keyOf: KeyOf): Score[] => {
     const hours = listHours();
     const mostDays = hours.reduce((most, { days }) => Math.max(most, days.length), 0);
     for (const [key, { days, total }] of indexBusiest(hours, keyOf)) {
-      const score = scores.get(key) ?? { key, nodes: 0, typicalNodes: 0, total: 0, excess: 0 };
-      scores.set(key, score);
+      const score = scores.getOrInsert(key, {
+        key,
+        nodes: 0,
+        typicalNodes: 0,
+        total: 0,
+        excess: 0,
+      });
       score.nodes += 1;
       // A gap on one day must not move the peak, so half of a node's days suffice for its mean.
       if (2 * days.length >= mostDays) score.typicalNodes += 1;

@@ -32,9 +32,7 @@ export class Dictionary<Value> {
   readonly #indexes = new Map<Value, number>();
 
   indexOf(value: Value): number {
-    const index = this.#indexes.get(value) ?? this.values.push(value) - 1;
-    this.#indexes.set(value, index);
-    return index;
+    return this.#indexes.getOrInsertComputed(value, () => this.values.push(value) - 1);
   }
 }
 
@@ -62,8 +60,7 @@ export class CountRows {
     movements: readonly string[],
     counts: readonly number[],
   ): void {
-    const positions = this.#positions.get(row.node) ?? new PackedIntegers();
-    this.#positions.set(row.node, positions);
+    const positions = this.#positions.getOrInsertComputed(row.node, () => new PackedIntegers());
     positions.append(this.#integers.end);
     const [node, date] = [this.#nodes.indexOf(row.node), this.#dates.indexOf(row.date)];
     for (const value of [node, date, row.minute, row.line, this.#movements.indexOf(movements)])

@@ -3,7 +3,6 @@
  * plans of a district share the signal groups and their safety times, whereas each Synchro plan
  * defines its own. Every district plan covers every intersection.
  */
-import { appendTo } from '../../../protocol/collections.ts';
 import { PLANS_MAX } from '../../../protocol/district/district.ts';
 import type { IntersectionPlan, Plan } from '../../../protocol/district/plan.ts';
 import { formatList } from '../../../protocol/list-text.ts';
@@ -78,7 +77,7 @@ export const readLaterPlans = (
     for (const base of first) {
       const result = checkCompatibility(base, own.get(base.id));
       if (typeof result !== 'string') controllers.set(base.id, result);
-      else appendTo(idsByReason, result, base.id);
+      else idsByReason.getOrInsert(result, []).push(base.id);
     }
     for (const [reason, ids] of idsByReason) {
       warn(`uses the first plan's timing at ${formatIds(ids)}: ${reason}`);

@@ -1,6 +1,5 @@
 /** Reads the phases of a controller from the table [Phases], and relates them by ring and barrier. */
 
-import { appendTo } from '../../../protocol/collections.ts';
 import { memoise } from '../../../protocol/memoise.ts';
 import { type Cells, integers, readCells, type Warn } from './cells.ts';
 import { wrapToCycle } from './cycle-time.ts';
@@ -221,7 +220,7 @@ export const groupByBarrier = (phases: readonly Phase[]): Phase[][][] => {
   const sides = new Map<number, Map<number, Phase[]>>();
   for (const phase of phases.toSorted((a, b) => a.position - b.position)) {
     const rings = sides.get(phase.barrier) ?? new Map<number, Phase[]>();
-    appendTo(rings, phase.ring, phase);
+    rings.getOrInsert(phase.ring, []).push(phase);
     sides.set(phase.barrier, rings);
   }
   return [...sides.values()].map((rings) => [...rings.values()]);

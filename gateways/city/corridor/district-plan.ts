@@ -16,7 +16,6 @@ import { selectNextPlan } from '../../../machines/signals/coordination/plan-sele
 import { mod } from '../../../protocol/arithmetic.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
-import { appendTo } from '../../../protocol/collections.ts';
 import type { Days } from '../../../protocol/district/calendar.ts';
 import type { Border, Link } from '../../../protocol/district/district.ts';
 import type { ConfiguredPlan, IntersectionPlan, Plan } from '../../../protocol/district/plan.ts';
@@ -115,7 +114,7 @@ const normaliseOffset = (seconds: number, cycleS: number) =>
 
 const indexNeighbours = (links: readonly Link[]): ReadonlyMap<string, readonly string[]> => {
   const neighbours = new Map<string, string[]>();
-  const add = (one: string, other: string) => appendTo(neighbours, one, other);
+  const add = (one: string, other: string) => neighbours.getOrInsert(one, []).push(other);
   for (const { from, to } of links) {
     add(from, to);
     add(to, from);

@@ -172,12 +172,11 @@ const runPlanner = (
   { current, safe, forced }: Choices,
 ): MappedStage | undefined => {
   const { stages, adaptiveStages = [] } = situation.intersection;
-  const intersection = restrictions.get(current) ?? {
+  const intersection = restrictions.getOrInsertComputed(current, () => ({
     ...situation.intersection,
     stages: [...stages, ...adaptiveStages].filter(({ id }) => safe.some((one) => one.id === id)),
     adaptiveStages: [],
-  };
-  restrictions.set(current, intersection);
+  }));
   const stage = intersection.stages.find(({ id }) => id === current.id);
   if (!stage) return undefined;
   const isWaiting = (phases: Numbers) =>

@@ -2,7 +2,6 @@
  * Formats and parses the week time table and the daily time tables of the SXL (statuses S0026 and
  * S0027, commands M0016 and M0017).
  */
-import { appendTo } from '../../../protocol/collections.ts';
 import type { TimeTableEntry, WeekTables } from './controller.ts';
 
 /**
@@ -74,7 +73,7 @@ export const withTimeTables = (before: WeekTables, text: string): WeekTables | u
   const entriesByTable = new Map<number, TimeTableEntry[]>();
   for (const [table = 0, plan = 0, hour = 0, minute = 0] of rows) {
     const entry = { minute: hour * 60 + minute, ...(plan > 0 && { plan }) };
-    appendTo(entriesByTable, table, entry);
+    entriesByTable.getOrInsert(table, []).push(entry);
   }
   const others = before.tables.filter(({ number }) => !entriesByTable.has(number));
   const tables = [...entriesByTable].map(([number, switches]) => ({ number, switches }));

@@ -23,8 +23,10 @@ import { applyPlanChanges } from './plan-changes.ts';
 const indexes = new WeakMap<Plan['intersections'], ReadonlyMap<string, IntersectionPlan>>();
 
 const timingOf = ({ intersections }: Plan, id: string): IntersectionPlan | undefined => {
-  const index = indexes.get(intersections) ?? new Map(intersections.map((one) => [one.id, one]));
-  indexes.set(intersections, index);
+  const index = indexes.getOrInsertComputed(
+    intersections,
+    () => new Map(intersections.map((one) => [one.id, one])),
+  );
   return index.get(id);
 };
 

@@ -2,7 +2,6 @@
  * Finds the corridors of a district: streets on which traffic continues straight from one
  * intersection to the next. `plan-builder.ts` coordinates them, and time-space diagrams show them.
  */
-import { appendTo } from '../../../protocol/collections.ts';
 import type { Intersection, Link } from '../../../protocol/district/district.ts';
 
 export interface Corridor {
@@ -92,7 +91,7 @@ const matchSuccessors = (
   canContinue: typeof feeds,
 ): Map<Link, Link> => {
   const outgoing = new Map<string, Link[]>();
-  for (const link of links) appendTo(outgoing, link.from, link);
+  for (const link of links) outgoing.getOrInsert(link.from, []).push(link);
   const pairs = links.flatMap((before) =>
     (outgoing.get(before.to) ?? [])
       .filter((after) => after.to !== before.from && canContinue(before, after))

@@ -18,7 +18,6 @@ import type { FactOf } from '../../../protocol/cluster/event.ts';
 import { planOf } from '../../../protocol/cluster/free-plans.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
-import { appendTo } from '../../../protocol/collections.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Days } from '../../../protocol/district/calendar.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
@@ -250,7 +249,7 @@ export const listRetimingExclusions = (planning: PlanningState): RetimingExclusi
   const byReason = new Map<ExclusionReason, string[]>();
   for (const intersection of intersectionsOf(state)) {
     const reason = findReason(intersection);
-    if (reason) appendTo(byReason, reason, intersection.id);
+    if (reason) byReason.getOrInsert(reason, []).push(intersection.id);
   }
   return [...byReason].map(([reason, ids]) => ({ reason, intersections: ids.sort() }));
 };

@@ -89,12 +89,9 @@ const capacitiesOf = (
   intersection: Intersection,
   stages: readonly Stage[],
 ): readonly GroupCapacity[] => {
-  const byStages = capacityCache.get(intersection) ?? new Map<string, readonly GroupCapacity[]>();
-  capacityCache.set(intersection, byStages);
+  const byStages = capacityCache.getOrInsertComputed(intersection, () => new Map());
   const key = stages.map(({ id }) => id).join(' ');
-  const cached = byStages.get(key) ?? computeCapacities(intersection, stages);
-  byStages.set(key, cached);
-  return cached;
+  return byStages.getOrInsertComputed(key, () => computeCapacities(intersection, stages));
 };
 
 const computeCapacities = (

@@ -155,8 +155,7 @@ export class HolderKeys implements KeyScheme {
   }
 
   #verify(purpose: string, bytes: Uint8Array, { key }: Holder, signature: string): boolean {
-    const publicKey = this.#publicKeys.get(key) ?? importPublicKey(key);
-    this.#publicKeys.set(key, publicKey);
+    const publicKey = this.#publicKeys.getOrInsertComputed(key, () => importPublicKey(key));
     const signed = this.#encode(purpose, bytes);
     return verify(null, signed, publicKey, Buffer.from(signature, 'base64url'));
   }

@@ -78,9 +78,7 @@ type Filter = (frame: SensorFrame) => SensorFrame;
 const memoise = <T>(create: (sensor: string) => T): ((sensor: string) => T) => {
   const states = new Map<string, T>();
   return (sensor) => {
-    const state = states.get(sensor) ?? create(sensor);
-    states.set(sensor, state);
-    return state;
+    return states.getOrInsertComputed(sensor, () => create(sensor));
   };
 };
 

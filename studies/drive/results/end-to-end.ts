@@ -5,7 +5,6 @@
  */
 
 import type { SumoConnection, SumoNetwork } from '../../../formats/sumo/network/sumo-network.ts';
-import { appendTo } from '../../../protocol/collections.ts';
 import type { CompletedTrip, EndToEnd } from '../summary/output-figures.ts';
 
 /** One direction of a street, with its edges before the first light and after the last. */
@@ -21,7 +20,8 @@ const findContinuations = ({ edges, connections }: SumoNetwork): Map<string, Sum
   const outgoing = new Map<string, SumoConnection[]>();
   for (const connection of connections) {
     const { from, to, direction } = connection;
-    if (isRoad(from) && isRoad(to) && direction !== 't') appendTo(outgoing, from, connection);
+    if (isRoad(from) && isRoad(to) && direction !== 't')
+      outgoing.getOrInsert(from, []).push(connection);
   }
   return new Map(
     [...outgoing].flatMap(([from, all]) => {

@@ -95,8 +95,7 @@ const readMeasurements = async (
         queue?.set(periods, (queue.get(periods) ?? 0) + read('waitingTime'));
         return;
       }
-      const totals = edges.get(id) ?? { ...NO_TRAFFIC };
-      edges.set(id, totals);
+      const totals = edges.getOrInsert(id, { ...NO_TRAFFIC });
       if (interval === 'greenwave-warm-up') {
         totals.initial = Math.max(
           0,

@@ -202,8 +202,7 @@ const addToClass = (
 ): void => {
   const { id = '', vType = '' } = attributes;
   const vehicleClass = fleet.classOf(vType);
-  const sums = details.classes.get(vehicleClass) ?? createClassSums();
-  details.classes.set(vehicleClass, sums);
+  const sums = details.classes.getOrInsertComputed(vehicleClass, () => createClassSums());
   const hasDeparted = parseNumber(attributes, 'depart') >= 0;
   const delayS =
     Math.max(0, parseNumber(attributes, 'departDelay')) +

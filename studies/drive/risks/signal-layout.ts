@@ -104,14 +104,13 @@ const listMovements = (network: SumoNetwork): Movement[] => {
       const id = `${link.light} ${link.link}`;
       const { speedMps, kind } = lane;
       const isFast = kind === 'vehicle' && speedMps >= DILEMMA_ZONE.fromMps;
-      const signal = signals.get(id) ?? {
+      const signal = signals.getOrInsert(id, {
         id,
         ...link,
         approach: from,
         speedMps,
         isFastThrough: isFast && direction === 's',
-      };
-      signals.set(id, signal);
+      });
       const { bearing } = computeApproach(edge, [0, 0]);
       return { ...connection, signal, junction: edge.end, bearing };
     });

@@ -155,8 +155,7 @@ const createGroupServer = (conflicts: readonly Conflicts[]) => {
     return dependencies.map(({ one, numbers }, index) => {
       const own = times.filter((_, k) => numbers.includes(phases[k]?.number ?? 0));
       const key = `${index} ${cycleS} ${own}`;
-      const service = services.get(key) ?? serveGroup(one, running, greenOf);
-      services.set(key, service);
+      const service = services.getOrInsertComputed(key, () => serveGroup(one, running, greenOf));
       return [one.group, service];
     });
   };
@@ -283,9 +282,7 @@ type GreenLookup = (group: LaneGroup) => Float64Array;
 const createGreenLookup = (timing: Timing): GreenLookup => {
   const greens = new Map<LaneGroup, Float64Array>();
   return (group) => {
-    const green = greens.get(group) ?? computeGreen(group, timing);
-    greens.set(group, green);
-    return green;
+    return greens.getOrInsertComputed(group, () => computeGreen(group, timing));
   };
 };
 

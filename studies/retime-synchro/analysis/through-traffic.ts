@@ -68,11 +68,8 @@ export const averageThroughFlowVph = (stops: readonly ThroughStop[]): number => 
 
 /** Returns the greens of the through traffic in the signal's local time, at full splits. */
 export const listThroughGreens = (stop: ThroughStop, timing: Timing): readonly GreenWindow[] => {
-  const known = greens.get(timing.phases) ?? new Map<ThroughStop, readonly GreenWindow[]>();
-  greens.set(timing.phases, known);
-  const windows = known.get(stop) ?? computeGreens(stop, timing);
-  known.set(stop, windows);
-  return windows;
+  const known = greens.getOrInsertComputed(timing.phases, () => new Map());
+  return known.getOrInsertComputed(stop, () => computeGreens(stop, timing));
 };
 
 /** Each green is extended through the greens that it runs into. */

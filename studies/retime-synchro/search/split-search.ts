@@ -162,10 +162,10 @@ export class SplitSearch {
   #keepsRules(splitsS: Splits, rings = this.#adjustable.rings): boolean {
     const { rules } = this.#adjustable;
     const key = `${rings.barriers} ${measureStaggersS(rings, splitsS, STAGGER_MAX_S)}`;
-    const verdict =
-      this.#verdicts.get(key) ?? rules.check(layOutSplits(rings, splitsS, 0)) === undefined;
-    this.#verdicts.set(key, verdict);
-    return verdict;
+    return this.#verdicts.getOrInsertComputed(
+      key,
+      () => rules.check(layOutSplits(rings, splitsS, 0)) === undefined,
+    );
   }
 
   #optimise(cycleS: number): Splits | undefined {

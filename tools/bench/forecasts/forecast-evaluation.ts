@@ -12,7 +12,6 @@ import { followsPhases } from '../../../actors/observability/node-forecast.ts';
 import type { ForecastCheck } from '../../../machines/signals/signal-control/adaptive/forecast-check.ts';
 import { isGreen, type Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { LampObservation } from '../../../protocol/cabinet/lamp-safety-checker.ts';
-import { appendTo } from '../../../protocol/collections.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { ExpectedChange } from '../../../protocol/signal-forecast.ts';
@@ -160,7 +159,7 @@ class EvaluationRun {
       const isOn = isGreen(lamp);
       if (isOn === isGreen(before?.[group])) continue;
       const key = `${intersection} ${group}`;
-      appendTo(this.#changes, key, { atMs, isOn });
+      this.#changes.getOrInsert(key, []).push({ atMs, isOn });
     }
     this.#lamps.set(intersection, { ...before, ...lamps });
     if (atMs >= TRAFFIC_START_MS) this.#traffic.setLamps(intersection, lamps, atMs);

@@ -29,7 +29,5 @@ const compiled = new Map<string, Promise<string>>();
 
 /** Compiles a program on first use and returns the path of the executable. */
 export const buildGoProgram = (name: 'raft-node' | 'etcd-client'): Promise<string> => {
-  const build = compiled.get(name) ?? compile(name);
-  compiled.set(name, build);
-  return build;
+  return compiled.getOrInsertComputed(name, () => compile(name));
 };

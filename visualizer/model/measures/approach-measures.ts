@@ -3,7 +3,6 @@
  * 2014). An approach's cycle starts at the end of its green.
  */
 import { sumOf } from '../../../protocol/arithmetic.ts';
-import { appendTo } from '../../../protocol/collections.ts';
 import type { TimeRange } from '../../../simulation/traffic/lamp-strip.ts';
 import type { EndReason } from './green-ends.ts';
 import type { Passage } from './passages.ts';
@@ -78,7 +77,7 @@ export const computeApproachMeasures = (
   const minutes = new Map<number, number[]>();
   for (const { atMs, s } of vehicleDelays) {
     const minute = Math.floor(atMs / MINUTE_MS) * MINUTE_MS;
-    appendTo(minutes, minute, s);
+    minutes.getOrInsert(minute, []).push(s);
   }
   return {
     cycles,

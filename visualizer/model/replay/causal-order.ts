@@ -4,7 +4,6 @@
  * sent it, and a crash is recorded by another process. Every prefix of the result is a state that
  * the cluster can have been in (a consistent cut; Chandy and Lamport, 1985).
  */
-import { appendTo } from '../../../protocol/collections.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 
 /** The lines that record one transition of a node, or else a single line. No step divides them. */
@@ -77,7 +76,7 @@ export const sortCausally = (lines: readonly JournalLine[]): Transition[] => {
   const queues = new Map<string, JournalLine[]>();
   const sent = new Map<string, JournalLine>();
   for (const line of byTime) {
-    appendTo(queues, queueOf(line), line);
+    queues.getOrInsert(queueOf(line), []).push(line);
     if (line.kind === 'said' && !sent.has(`${line.node} ${line.id}`))
       sent.set(`${line.node} ${line.id}`, line);
   }

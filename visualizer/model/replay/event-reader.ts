@@ -1,6 +1,5 @@
 /** Reads the events of a replay from a journal. An event uses only the lines that precede it. */
 import { isSuccession } from '../../../protocol/cluster/reason-codes.ts';
-import { appendTo } from '../../../protocol/collections.ts';
 import type { JournalLine, LogTail } from '../../../protocol/journal/journal.ts';
 import { addReasonCode } from '../../../protocol/journal/reason-texts.ts';
 import { applyNextLine } from '../apply-line.ts';
@@ -279,7 +278,7 @@ class EventReader {
     // A candidate that resumes its election begins no term, and does not pass through `writing`.
     const isWriting = to === 'candidate' && Object.values(value as object).includes('writing');
     if (!isWriting || from === undefined || from === 'candidate') return [];
-    appendTo(this.#candidates, `${node.group} ${node.term}`, node.node);
+    this.#candidates.getOrInsert(`${node.group} ${node.term}`, []).push(node.node);
     const tally = isCampaigning ? this.#countGrants(node, 'pre-vote', { hasWon: true }) : undefined;
     return [{ kind: 'candidacy', tally }];
   }

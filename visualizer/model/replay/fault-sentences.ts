@@ -1,5 +1,4 @@
 /** Makes the text of a fault or a repair. That of the network says what is blocked afterwards. */
-import { appendTo } from '../../../protocol/collections.ts';
 import type { DistrictView } from '../district-view.ts';
 import type { Fault } from '../episode-view.ts';
 import { findPartitions, listKnownVoters } from '../groups.ts';
@@ -27,8 +26,8 @@ const describeLinks = ({ network }: DistrictView, groupOf: (node: string) => unk
   const [oneWay, twoWay] = [new Map<string, string[]>(), new Map<string, string[]>()];
   for (const [from, to] of network.cuts) {
     if (groupOf(from) !== groupOf(to)) continue;
-    if (!isSevered(network, from, to)) appendTo(oneWay, to, from);
-    else if (compareIds(from, to) < 0) appendTo(twoWay, from, to);
+    if (!isSevered(network, from, to)) oneWay.getOrInsert(to, []).push(from);
+    else if (compareIds(from, to) < 0) twoWay.getOrInsert(from, []).push(to);
   }
   return [
     ...[...twoWay].map(([node, peers]) => `${node} has no link with ${formatIds(peers)}.`),

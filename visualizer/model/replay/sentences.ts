@@ -1,5 +1,4 @@
 /** Makes the text of a step from its events: one sentence for each kind, and the rule behind it. */
-import { appendTo } from '../../../protocol/collections.ts';
 import { describeClusters, listClusters, logOf, viewCluster } from '../clusters.ts';
 import type { DistrictView } from '../district-view.ts';
 import { formatEntry } from '../entry-text.ts';
@@ -341,7 +340,7 @@ const SENTENCES: Readonly<Record<EventKind, (clause: Clause) => Sentence>> = {
 
 const groupBy = <T>(items: readonly T[], keyOf: (item: T) => readonly unknown[]): T[][] => {
   const groups = new Map<string, T[]>();
-  for (const item of items) appendTo(groups, JSON.stringify(keyOf(item)), item);
+  for (const item of items) groups.getOrInsert(JSON.stringify(keyOf(item)), []).push(item);
   return [...groups.values()];
 };
 

@@ -3,7 +3,6 @@
  * `@statelyai/inspect` sends only the event and the new state, so every route that fits is returned.
  */
 
-import { appendTo } from '../../../protocol/collections.ts';
 import type { TransitionAddress } from '../../../xstate-tools/inspector-client/microstep.ts';
 import type { ActorState } from '../../model/actor-log.ts';
 import { listActiveStates, listEnteredStates } from '../statecharts/activity.ts';
@@ -150,7 +149,7 @@ export const findFittingTransitions = (chart: Chart, change: Change): ChartTrans
   for (const transition of reachable)
     for (const next of listNext(transition)) {
       if (reachable.add(next).size > CANDIDATES_MAX) return [];
-      appendTo(predecessors, next, transition);
+      predecessors.getOrInsert(next, []).push(transition);
     }
   const fitting = new Set([...reachable].filter(hasArrived));
   for (const transition of fitting)

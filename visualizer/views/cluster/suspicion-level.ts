@@ -7,7 +7,6 @@ import {
   computeIntervalStats,
   phiAfter,
 } from '../../../machines/cluster/membership/phi-accrual.ts';
-import { appendTo } from '../../../protocol/collections.ts';
 import { quantile } from '../../../protocol/quantile.ts';
 import { type DistrictView, leaderOf } from '../../model/district-view.ts';
 import { computePhiAt } from '../../model/heartbeat-phi.ts';
@@ -36,7 +35,7 @@ export const computeSuspicionLevels = ({
   const arrivals = new Map<string, number[]>();
   for (const line of history.between(t - WINDOW_MS, t, MAX_LINES)) {
     if (line.kind !== 'heard' || line.node !== leader || line.type !== 'detector.beat') continue;
-    appendTo(arrivals, line.peer, line.t);
+    arrivals.getOrInsert(line.peer, []).push(line.t);
   }
   const levels = new Map<string, number>();
   for (const [node, times] of arrivals) {
@@ -67,7 +66,7 @@ export const computeLeaderSuspicions = ({
   for (const line of history.between(nowMs - WINDOW_MS, nowMs, MAX_LINES)) {
     if (line.kind !== 'heard' || line.type !== 'detector.beat') continue;
     if (line.peer !== district.nodes.get(line.node)?.leader) continue;
-    appendTo(arrivals, line.node, line.t);
+    arrivals.getOrInsert(line.node, []).push(line.t);
   }
   const levels = new Map<string, number>();
   for (const [node, times] of arrivals) {

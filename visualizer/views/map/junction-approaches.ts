@@ -97,8 +97,7 @@ const draftByStreet = (
     const streets = [...new Set(movements.map(({ from }) => streetOf(from)))];
     const directions = findApproaches(group, surroundings);
     for (const { from, to, direction = 's' } of movements) {
-      const draft: Draft = drafts.get(streetOf(from)) ?? { movements: [] };
-      drafts.set(streetOf(from), draft);
+      const draft: Draft = drafts.getOrInsert(streetOf(from), { movements: [] });
       const route = routes.find((one) => one.from === from && one.to === to);
       draft.junction ??= route?.junction;
       draft.out ??= route && fromBearing(route.entryDeg);

@@ -2,7 +2,6 @@
  * Tracks which parts of a picture are taken, so that a label covers no signal and no other label.
  * A label that finds no free place is left out.
  */
-import { appendTo } from '../../../protocol/collections.ts';
 import type { Size, Vector } from '../../model/geometry.ts';
 import { locateCrossingHead, pointOnArm } from './arm.ts';
 import { type Box, type PlacedSite, toPixel } from './projection.ts';
@@ -61,7 +60,7 @@ export class LabelSpace {
 
   reserve(box: Box): void {
     for (const key of this.#listCells(box)) {
-      appendTo(this.#cells, key, box);
+      this.#cells.getOrInsert(key, []).push(box);
     }
   }
 

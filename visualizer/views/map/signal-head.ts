@@ -40,8 +40,7 @@ export const drawLamp = (
   context.lineWidth = OUTLINE_WIDTH;
   context.lineJoin = 'round';
   for (const { path, colour, isOutline } of shapeOf(lamp, { isPedestrian })) {
-    const parsed = paths.get(path) ?? new Path2D(path);
-    paths.set(path, parsed);
+    const parsed = paths.getOrInsertComputed(path, () => new Path2D(path));
     context[isOutline ? 'strokeStyle' : 'fillStyle'] = style.paint[colour];
     if (isOutline) context.stroke(parsed);
     else context.fill(parsed);

@@ -24,8 +24,9 @@ const MIN_STUB_PX = 6;
 const shapedStreets = new WeakMap<Projection['sites'], VisibleStreet[]>();
 
 export const listVisibleStreets = (scene: MapScene, projection: Projection): VisibleStreet[] => {
-  const streets = shapedStreets.get(projection.sites) ?? shapeStreets(scene, projection);
-  shapedStreets.set(projection.sites, streets);
+  const streets = shapedStreets.getOrInsertComputed(projection.sites, () =>
+    shapeStreets(scene, projection),
+  );
   return streets.filter((street) => overlaps(street.bounds, projection.box));
 };
 

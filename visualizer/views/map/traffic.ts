@@ -66,8 +66,7 @@ export const drawTraffic = (
   { lanes, vehicles }: TrafficFrame,
   paint: Paint,
 ): void => {
-  const tracks = laidTracks.get(projection.sites) ?? new Map<TrafficLane, Track | undefined>();
-  laidTracks.set(projection.sites, tracks);
+  const tracks = laidTracks.getOrInsertComputed(projection.sites, () => new Map());
   const trackOf = (index: number) => {
     const lane = lanes[index];
     if (lane && !tracks.has(lane)) tracks.set(lane, layTrack(projection, lane));

@@ -1,5 +1,4 @@
 /** Follows causal chains of messages across nodes. */
-import { appendTo } from '../../../protocol/collections.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { messageKeyOf } from './exchange.ts';
 
@@ -11,7 +10,7 @@ export const indexEffects = (lines: readonly JournalLine[]): ReadonlyMap<string,
   const effects = new Map<string, string[]>();
   for (const line of lines) {
     if (line.kind !== 'said' || line.cause === undefined) continue;
-    appendTo(effects, line.cause, messageKeyOf(line));
+    effects.getOrInsert(line.cause, []).push(messageKeyOf(line));
   }
   return effects;
 };

@@ -4,7 +4,6 @@
  * is below its cause even if its timestamp is earlier. They are not to scale, because a message takes
  * about a millisecond whereas its effects can take a second.
  */
-import { appendTo } from '../../../protocol/collections.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import type { Transition } from '../../model/replay/causal-order.ts';
 import type { Exchange } from './exchange.ts';
@@ -105,12 +104,12 @@ const listEvents = (
 ): { atMs: number; event: Event }[] => {
   const eventsByLine = new Map<JournalLine, Event[]>();
   for (const { key, from, line, deliveries } of exchanges) {
-    appendTo(eventsByLine, line, { kind: 'send', node: from, key });
+    eventsByLine.getOrInsert(line, []).push({ kind: 'send', node: from, key });
     for (const { node, line: receipt } of deliveries)
-      appendTo(eventsByLine, receipt, { kind: 'receive', node, key });
+      eventsByLine.getOrInsert(receipt, []).push({ kind: 'receive', node, key });
   }
   for (const annotation of annotations)
-    appendTo(eventsByLine, annotation.line, { kind: 'annotation', annotation });
+    eventsByLine.getOrInsert(annotation.line, []).push({ kind: 'annotation', annotation });
   return transitions.flatMap(({ atMs, lines }) =>
     lines.flatMap((line) => eventsByLine.get(line)?.map((event) => ({ atMs, event })) ?? []),
   );

@@ -48,9 +48,7 @@ export const Drawing = (props: DrawingProps) => {
   const plain = useMemo(() => new Map<string, VNode>(), [layout, coverage]);
   const reuse = (key: string, isHighlighted: boolean, create: () => VNode): VNode => {
     if (isHighlighted) return create();
-    const element = plain.get(key) ?? create();
-    plain.set(key, element);
-    return element;
+    return plain.getOrInsertComputed(key, () => create());
   };
   return (
     <g class={hasSpotlight ? 'spotlight' : ''}>

@@ -63,8 +63,7 @@ export const getLayout = async (
   options: GraphOptions,
   signal: AbortSignal,
 ): Promise<Layout> => {
-  const layouts = cache.get(chart) ?? new Map<string, Layout>();
-  cache.set(chart, layouts);
+  const layouts = cache.getOrInsertComputed(chart, () => new Map());
   const key = JSON.stringify(options);
   const layout = layouts.get(key) ?? (await computeLayout(chart, options, createEngine(signal)));
   layouts.set(key, layout);

@@ -1,5 +1,4 @@
 /** Determines which nodes are in each state of a chart, and how their names fit beside the state's. */
-import { appendTo } from '../../../protocol/collections.ts';
 import type { DistrictView } from '../../model/district-view.ts';
 import { compareIds } from '../../model/wording.ts';
 import { listActiveStates } from './activity.ts';
@@ -26,7 +25,7 @@ export const findOccupancy = ({ nodes }: DistrictView, machine: string): Occupan
   for (const { node, machines, standing } of nodes.values()) {
     if (standing === 'down' || standing === 'unknown') continue;
     for (const path of listActiveStates(machines[machine])) {
-      appendTo(occupancy, path, node);
+      occupancy.getOrInsert(path, []).push(node);
     }
   }
   return occupancy;

@@ -18,8 +18,7 @@ interface Received {
 const cache = new WeakMap<Source, Map<string, Received>>();
 
 export const useNodeCharts = (source: Source, view: NodeView | undefined): readonly Chart[] => {
-  const received = cache.get(source) ?? new Map<string, Received>();
-  cache.set(source, received);
+  const received = cache.getOrInsertComputed(source, () => new Map());
   const [, setLatest] = useState<Received>();
   const { node = '', incarnation, machines = {} } = view ?? {};
   const isRunning = Object.keys(machines).length > 0;

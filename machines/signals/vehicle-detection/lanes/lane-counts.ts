@@ -10,7 +10,6 @@ import type {
   LoopReading,
   SensorFrame,
 } from '../../../../protocol/cabinet/sensor-readings.ts';
-import { appendTo } from '../../../../protocol/collections.ts';
 import {
   LONG_ZONE_M,
   NO_DEPARTURE_S,
@@ -78,7 +77,7 @@ const trackByAreas = (steps: readonly LaneStep[], areas: readonly LaneReading[])
     to.forEach((lane, k) => {
       const speedMps = steps.find((step) => step.lane === lane)?.speedOf(lane) ?? 1;
       const car = { etaS: (metres[k] ?? 0) / speedMps, waitedS: 0 };
-      appendTo(sharedVehicles, lane, car);
+      sharedVehicles.getOrInsert(lane, []).push(car);
     });
   }
   return steps.map((step) => {

@@ -19,7 +19,6 @@
  */
 
 import { isGreen, isLit, type Lamps } from '../../../../protocol/cabinet/lamp.ts';
-import { appendTo } from '../../../../protocol/collections.ts';
 import { COUNT_DECAY_S, OTHER_GREEN_S, TURN_GAP_S } from '../../intersection-model/tuning.ts';
 
 /**
@@ -229,7 +228,7 @@ export const groupByLane = <T extends { readonly lanes: readonly string[] }>(
 ): ReadonlyMap<string, readonly T[]> => {
   const byLane = new Map<string, T[]>();
   for (const reading of readings) {
-    for (const lane of reading.lanes) appendTo(byLane, lane, reading);
+    for (const lane of reading.lanes) byLane.getOrInsert(lane, []).push(reading);
   }
   return byLane;
 };

@@ -204,8 +204,7 @@ export const expectedFromNeighbours = (
       if (etaS <= rangeS || etaS > lookaheadS || sample >= arrivalShare) return;
       const group = groupAtShare(linkFlows, (sample / arrivalShare) * arrivalsPerS);
       const lane = chooseLane(intersection, group, lanes);
-      const existing = lanes.get(lane) ?? { lane, vehicles: [] };
-      lanes.set(lane, existing);
+      const existing = lanes.getOrInsert(lane, { lane, vehicles: [] });
       existing.vehicles.push({ groups: [group], etaS, waitedS: 0 });
     });
   }
