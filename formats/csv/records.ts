@@ -1,6 +1,6 @@
 /**
- * Reads CSV records. Papa Parse splits them into fields. They are delimited before that, because the
- * readers find the separator in the text of a header, which can follow a title and can change.
+ * Reads CSV records. Papa Parse decides where a record ends, and splits it into fields. These are two
+ * steps, because the readers find the separator in a header, which can follow a title and can change.
  */
 import Papa from 'papaparse';
 import { type CreateLineError, type LineBatch, LineSplitter, type ReportLine } from './lines.ts';
@@ -8,8 +8,6 @@ import { type CreateLineError, type LineBatch, LineSplitter, type ReportLine } f
 export const SEPARATORS = [',', ';', '\t', '|'];
 /** Maximum length of a record. A spreadsheet that saves all its 16,384 columns stays below it. */
 export const ROW_LENGTH_MAX = 65_536;
-/** Matches a line that ends inside a quoted value, if the line has an odd number of quotes. */
-const OPEN_QUOTE = /(?:^|[,;\t|])"[^"]*(?:""[^"]*)*$/;
 
 /** One line, or several if a quoted value has line breaks. */
 export interface CsvRecord {
@@ -18,32 +16,22 @@ export interface CsvRecord {
   readonly line: number;
 }
 
-const hasOddQuotes = (text: string): boolean => {
-  let isOdd = false;
-  for (let at = text.indexOf('"'); at >= 0; at = text.indexOf('"', at + 1)) isOdd = !isOdd;
-  return isOdd;
+const hasQuote = (text: string): boolean => text.includes('"');
+
+/** The quotes of a valid record mean the same if all possible separators count as one. */
+const withCommas = (text: string): string => text.replace(/[;\t|]/g, ',');
+
+const classifyQuotes = (line: string): 'closed' | 'open' | 'malformed' => {
+  const { errors } = Papa.parse(`\n${withCommas(line)}\n`, { delimiter: ',', newline: '\n' });
+  if (errors.some(({ code }) => code === 'InvalidQuotes')) return 'malformed';
+  return errors.length > 0 ? 'open' : 'closed';
 };
 
-/** A row has at least three cells. In prose, a space or a line break follows a comma. */
-const containsRow = (value: string, separator: string): boolean => {
-  const cells = value.split(separator).slice(1);
-  return value.includes('\n') && cells.filter((cell) => !/^[ \n]/.test(cell)).length >= 2;
-};
+const describeJoin = ({ text, line }: CsvRecord): string =>
+  `has a quote that joins the rows up to the quote in line ${line + text.split('\n').length - 1}; ` +
+  'remove both quotes, or the line breaks between them';
 
-/**
- * True if a record of several lines is malformed, or has rows inside a value. Two stray quotes, such
- * as ditto marks, can be valid CSV. Only a separator that fits the quotes splits the record.
- */
-const hasStrayQuotes = (text: string): boolean => {
-  const separators = SEPARATORS.filter((separator) => text.includes(separator));
-  const verdicts = separators.flatMap(
-    (separator) =>
-      splitQuoted([text], separator)?.[0]?.some((value) => containsRow(value, separator)) ?? [],
-  );
-  return separators.length > 0 && (verdicts.length === 0 || verdicts.includes(true));
-};
-
-/** Joins lines while a quoted value is open. Throws if that would join rows. */
+/** Joins lines while a quoted value is open. Throws if the quote that should close it is malformed. */
 export class RecordJoiner {
   readonly #createError: CreateLineError;
   #open: CsvRecord | undefined;
@@ -53,19 +41,22 @@ export class RecordJoiner {
   }
 
   write({ lines, first, isUnterminated }: LineBatch): CsvRecord[] {
+    const quoted = lines.filter(hasQuote);
+    if (!this.#open && splitQuoted(quoted.map(withCommas), ','))
+      return lines.map((text, k) => ({ text, line: first + k }));
     const records: CsvRecord[] = [];
     lines.forEach((text, k) => {
       const open = this.#open;
       const record = open ? { ...open, text: `${open.text}\n${text}` } : { text, line: first + k };
-      const isOdd = hasOddQuotes(text);
-      const isOpen = open ? !isOdd : isOdd && !isUnterminated && OPEN_QUOTE.test(text);
-      this.#open = isOpen ? record : undefined;
-      if (open && !isOpen && hasStrayQuotes(record.text)) {
-        throw this.#createError(
-          open.line,
-          `has a quote that joins the rows up to the quote in line ${first + k}; remove both quotes, or the line breaks between them`,
-        );
+      let isOpen = open !== undefined;
+      if (hasQuote(text)) {
+        const quotes = classifyQuotes(open ? `"${text}` : text);
+        if (open && quotes === 'malformed')
+          throw this.#createError(open.line, describeJoin(record));
+        // A last line without a line break may be truncated, which is for its reader to judge.
+        isOpen = quotes === 'open' && (isOpen || !isUnterminated);
       }
+      this.#open = isOpen ? record : undefined;
       if (!isOpen) records.push(record);
       else if (record.text.length > ROW_LENGTH_MAX) this.end();
     });
@@ -104,6 +95,27 @@ export function* readRecords(
   records.end();
 }
 
+interface RowTest {
+  readonly separator: string;
+  /** True if the cells fit the columns of the table. */
+  readonly isRow: (cells: readonly string[]) => boolean;
+  readonly createError: CreateLineError;
+}
+
+/**
+ * Throws if a line inside a record is itself a row of the table. Two stray quotes, such as ditto marks,
+ * are valid CSV, so only the columns can tell the rows between them from a value with line breaks.
+ */
+export const assertSingleRow = (
+  record: CsvRecord,
+  { separator, isRow, createError }: RowTest,
+): void => {
+  if (!record.text.includes('\n')) return;
+  const lines = record.text.replaceAll('"', '').split('\n').slice(1);
+  if (lines.some((line) => isRow(line.split(separator).map((cell) => cell.trim()))))
+    throw createError(record.line, describeJoin(record));
+};
+
 /** The fast path for records without quotes. With Papa Parse, an event log takes 80% longer to read. */
 const splitUnquoted = (text: string, separator: string): string[] => {
   const fields: string[] = [];
@@ -125,8 +137,6 @@ const splitQuoted = (texts: readonly string[], delimiter: string): string[][] | 
   });
   return errors.length === 0 && data.length === texts.length + 2 ? data.slice(1, -1) : undefined;
 };
-
-const hasQuote = (text: string): boolean => text.includes('"');
 
 /** Returns the fields of a record. Quotes that enclose no whole field, as in `"A" Street`, are text. */
 export const splitRecord = (text: string, separator: string): string[] =>

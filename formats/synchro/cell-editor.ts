@@ -14,7 +14,7 @@ const DECIMAL_COMMA = /^\d+,(?!\d{3}$)\d+$/;
 
 /** `tables` must be those of `text`. A value of undefined empties the cell. */
 export const createCellEditor = (text: string, tables: Tables) => {
-  const { separator } = tables;
+  const { separator } = tables.format;
   // Lines are at the even indices, and their line breaks at the odd ones.
   const parts = text.split(/(\r\n|\n|\r)/);
   const lineBreak = parts[1] ?? '\n';

@@ -2,7 +2,7 @@
 import { findUpstreamApproach, NEIGHBOUR_DISTANCE_MAX_M } from './import/links.ts';
 import { ALL_HEADINGS } from './utdf/movements.ts';
 import type { SignalNodes } from './utdf/signal-selection.ts';
-import { type Approach, readUnits } from './utdf/streets.ts';
+import { type Approach, LENGTHS, readUnits } from './utdf/streets.ts';
 import type { Tables } from './utdf/tables.ts';
 
 /**
@@ -24,7 +24,7 @@ export const findNeighbourhood = (
     let approach: Approach | undefined = last;
     while (approach) {
       const from: string | undefined = read(approach, 'upid');
-      lengthM += unitM * Math.max(0, tables.number(read(approach, 'distance')) ?? 0);
+      lengthM += unitM * Math.max(0, tables.number(read(approach, 'distance'), LENGTHS) ?? 0);
       if (from === undefined || path.includes(from) || lengthM > NEIGHBOUR_DISTANCE_MAX_M) break;
       path.push(from);
       approach = owners.has(from) ? undefined : findUpstreamApproach(tables, from, approach.node);

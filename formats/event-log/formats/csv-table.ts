@@ -5,13 +5,20 @@
 
 import { pluralise } from '../../../runtime/pluralise.ts';
 import { createCsvDecoder, type WarnOfGuess } from '../../csv/code-page.ts';
-import { type CsvRecord, RecordJoiner, ROW_LENGTH_MAX, splitRecords } from '../../csv/records.ts';
+import {
+  assertSingleRow,
+  type CsvRecord,
+  RecordJoiner,
+  ROW_LENGTH_MAX,
+  splitRecord,
+  splitRecords,
+} from '../../csv/records.ts';
 import { LogError } from '../log-error.ts';
 import { formatCount } from '../message-text.ts';
 import { parseDigits } from './cells.ts';
 import { type CsvLayout, findLayout, parseHeader } from './csv-header.ts';
 import type { LogSource } from './log-source.ts';
-import type { RowBatch, TableReader, TableSpec } from './table.ts';
+import { findColumns, type RowBatch, type TableReader, type TableSpec } from './table.ts';
 import { assertRowsContinue, lineErrorsOf, readLines } from './text-lines.ts';
 
 /**
@@ -40,11 +47,17 @@ export const readCsvTable: TableReader = async function* (source, spec, reporter
     let lines = isDecoded ? batch.lines.filter((line) => !isDecoderHeader(line)) : batch.lines;
     isEmpty &&= batch.lines.length === 0;
     if (lines.length === 0) continue;
-    if (!layout) ({ layout, lines } = findLayout(source.name, lines, { spec, ...reporter }));
+    if (!layout) {
+      const found = findLayout(source.name, lines, { spec, ...reporter });
+      const above = lines.slice(0, lines.length - found.lines.length);
+      ({ layout, lines } = found);
+      assertSingleRows(source, spec, { layout, lines: above });
+    }
     for (const section of splitAtHeaders(lines, layout, findHeader)) {
       layout = section.layout;
       if (section.lines.length === 0) continue;
       lastRow = batch.first;
+      assertSingleRows(source, spec, section);
       yield { ...parseSection(source.name, section), isUnterminated: batch.isUnterminated };
     }
   }
@@ -121,6 +134,20 @@ const splitAtHeaders = (
     } else section.lines.push(line);
   }
   return sections;
+};
+
+/** Throws `LogError` if stray quotes have joined rows. */
+const assertSingleRows = (source: LogSource, spec: TableSpec, { layout, lines }: Section): void => {
+  const { header, separator } = layout;
+  const findCells = (cells: readonly string[]) => (column: string) =>
+    findColumns(header, spec.names[column] ?? []).flatMap((index) => cells[index] ?? []);
+  const createError = lineErrorsOf(source);
+  for (const record of lines.filter(({ text }) => text.includes('\n'))) {
+    const own = findCells(splitRecord(record.text, separator));
+    const isRow = (cells: readonly string[]) =>
+      cells.slice(header.length).join('') === '' && spec.isRow(findCells(cells), own);
+    assertSingleRow(record, { separator, isRow, createError });
+  }
 };
 
 /**

@@ -16,6 +16,8 @@ import { type Cells, findColumns, type RowBatch, type TableSpec } from './table.
 
 type Column = 'DeviceId' | 'Phase' | 'Function' | 'Parameter' | 'Overlap';
 
+const isIntegerOrEmpty = (cell: string): boolean => cell === '' || isIntegerCell(cell);
+
 const COLUMNS: TableSpec<Column> = {
   names: {
     DeviceId: DEVICE_NAMES,
@@ -42,6 +44,12 @@ const COLUMNS: TableSpec<Column> = {
   },
   required: ['Phase', 'Function', 'Parameter'],
   example: 'DeviceId,Phase,Function,Parameter',
+  isRow: (line, record) =>
+    line('Parameter').some(isIntegerCell) &&
+    line('Phase').some(isIntegerOrEmpty) &&
+    line('Function').some((cell) => !isIntegerCell(cell) || parsePurposes(cell).length > 0) &&
+    // Device ids may be names, but not among numbers.
+    (!record('DeviceId').some(isIntegerCell) || line('DeviceId').some(isIntegerOrEmpty)),
 };
 
 export const DETECTOR_TABLE_MEGABYTES_MAX = 32;

@@ -51,6 +51,10 @@ export const EVENT_COLUMNS: TableSpec<EventColumn> = {
   },
   required: ['TimeStamp', 'EventId', 'Parameter'],
   example: 'TimeStamp,DeviceId,EventId,Parameter',
+  isRow: (line) =>
+    line('TimeStamp').some((cell) => cell === '' || hasDate(cell) || isTimeOfDay(cell)) &&
+    line('EventId').some(isIntegerCell) &&
+    line('Parameter').some(isIntegerCell),
 };
 
 /** True if the cell holds a date, with or without a time. */

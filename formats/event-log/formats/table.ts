@@ -20,6 +20,9 @@ export interface RowBatch {
   readonly isUnterminated?: boolean;
 }
 
+/** Returns a row's cells in all columns that have one of the names of `column`. */
+type CellFinder<Column> = (column: Column) => readonly string[];
+
 /** The columns to read from a table. */
 export interface TableSpec<Column extends string = string> {
   /** The names that agencies and tools use for each column, the most specific one first. */
@@ -27,6 +30,8 @@ export interface TableSpec<Column extends string = string> {
   readonly required: readonly Column[];
   /** A valid header, for error messages. */
   readonly example: string;
+  /** True if a `line` inside a quoted value of `record` has the content of a row. */
+  isRow(line: CellFinder<Column>, record: CellFinder<Column>): boolean;
   /** Throws `LogError` if the table may not have so many rows. Readers call it as early as they can. */
   readonly checkRowCount?: (count: number) => void;
   /** Derives a header from the first rows of a file that has none, if their content permits it. */

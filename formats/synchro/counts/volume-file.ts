@@ -3,6 +3,7 @@ import { formatList } from '../../../protocol/list-text.ts';
 import { normaliseName } from '../../csv/column-names.ts';
 import type { ReportLine } from '../../csv/lines.ts';
 import {
+  assertSingleRow,
   type CsvRecord,
   readRecords,
   SEPARATORS,
@@ -13,7 +14,15 @@ import type { Warning } from '../../import/imported-district.ts';
 import { createRefusal, type Defect, describeOtherDefects } from '../utdf/defects.ts';
 import { VOLUMES } from '../utdf/lanes.ts';
 import { MOVEMENT_COLUMN } from '../utdf/movements.ts';
-import { createLineError, describeAmbiguity, parseNumber, SynchroError } from '../utdf/tables.ts';
+import {
+  describeAmbiguity,
+  isInRange,
+  listReadings,
+  type NumberFormat,
+  parseDecimal,
+  type Range,
+} from '../utdf/numbers.ts';
+import { createLineError, NODE_IDS, SynchroError } from '../utdf/tables.ts';
 import { describeUnreadColumns, nameColumn, UNKNOWN_MOVEMENT } from '../utdf/unread-columns.ts';
 import { CountRows, NOT_COUNTED } from './count-rows.ts';
 
@@ -29,6 +38,12 @@ export interface VolumeFile {
 const KEY_COLUMNS = ['date', 'time', 'intid'];
 const TABLE_TITLE = /^"?\[.*\]/;
 const EMPTY_COUNT = /^(\*|-|–|n\/?a)?$/i;
+/** Unlike an hourly volume, a count of a few minutes is often small. */
+const COUNTS: Range = { ...VOLUMES, isInteger: true, plausible: { ...VOLUMES.plausible, min: 0 } };
+/** Times of day without a colon, such as 715. */
+const CLOCK_TIMES: Range = { min: 0, max: 2400, isInteger: true };
+/** Matches a date in any order or language, a spreadsheet's serial number, or a removed ditto mark. */
+const DATE = /^$|\d\D+\d|\d{5}/;
 /** Further defects are not collected. A message lists only the first few. */
 const DEFECTS_MAX = 10_000;
 
@@ -47,7 +62,9 @@ const parseHeader = (text: string) => {
     const indexes = new Map(
       [...KEY_COLUMNS, ...movements].map((key) => [key, columns.indexOf(key)]),
     );
-    return { separator, headings, movements, indexes, read: new Set(indexes.values()) };
+    // Counts are integers, so no cell shows a decimal mark.
+    const format: NumberFormat = { separator, listDecimalMarks: () => [] };
+    return { separator, format, headings, movements, indexes, read: new Set(indexes.values()) };
   }
   return undefined;
 };
@@ -69,16 +86,28 @@ const assertMovements = (header: Header | undefined): void => {
 export const isVolumeFile = (head: string): boolean =>
   (head.match(/^.*date.*$/gim) ?? []).some(parseHeader);
 
+/** Throws if stray quotes have joined a row of counts to the record. */
+const assertSingleCountRow = (record: CsvRecord, header: Header): void => {
+  const isRow = (cells: readonly string[]) => {
+    const row = parseRow(cells, header);
+    return row !== undefined && DATE.test(row.date) && Number.isFinite(row.id + row.minute);
+  };
+  assertSingleRow(record, { separator: header.separator, isRow, createError: createLineError });
+};
+
 /** Yields the fields of each record below a header, and the title above the first header. */
 function* readRows(text: string | Iterable<string>, onLine?: ReportLine) {
   let header: Header | undefined;
   let title = '';
   let hasHeader = false;
-  const findHeader = ({ text: content }: CsvRecord): Header | undefined => {
+  const findHeader = (record: CsvRecord): Header | undefined => {
+    const content = record.text;
     // Joined files may differ in their columns, and in a combined UTDF file other tables follow.
     const startsTable = TABLE_TITLE.test(content);
     const next = parseHeader(content);
     if (next) assertMovements(next);
+    const current = next ?? header;
+    if (current && content.includes('\n')) assertSingleCountRow(record, current);
     header = startsTable ? undefined : (next ?? header);
     hasHeader ||= next !== undefined;
     if (!hasHeader) title = startsTable ? '' : `${title} ${content}`;
@@ -96,7 +125,7 @@ function* readRows(text: string | Iterable<string>, onLine?: ReportLine) {
 }
 
 /** Returns undefined for a total, a note or a repeated header. A damaged cell is read as NaN. */
-const parseRow = (fields: readonly string[], { separator, indexes, movements }: Header) => {
+const parseRow = (fields: readonly string[], { format, indexes, movements }: Header) => {
   const cell = (key: string) => cleanField(fields[indexes.get(key) ?? -1]);
   const [date, time, intid] = [cell('date'), cell('time'), cell('intid')];
   if (!/\d/.test(date + time) || !(time + intid)) return undefined;
@@ -105,23 +134,23 @@ const parseRow = (fields: readonly string[], { separator, indexes, movements }: 
     problems.push(`${key.toUpperCase()} “${cell(key).slice(0, 40)}” instead of ${expected}`);
     return Number.NaN;
   };
-  const readInteger = (key: string, text: string, max: number) => {
-    const value = parseNumber(text, separator) ?? -1;
-    if (describeAmbiguity(text, value, { min: 0, max }))
-      return reject(key, 'an integer without a thousands separator');
-    return Number.isInteger(value) && value >= 0 && value <= max
-      ? value
-      : reject(key, `an integer from 0 to ${max}`);
+  const readInteger = (key: string, text: string, range: Range) => {
+    const readings = listReadings(text, range, format);
+    const value = readings[0] ?? Number.NaN;
+    if (readings.length < 2)
+      return isInRange(value, range) ? value : reject(key, `an integer from 0 to ${range.max}`);
+    problems.push(`${key.toUpperCase()} ${describeAmbiguity(text, readings)}`);
+    return Number.NaN;
   };
-  const id = readInteger('intid', intid, 999_999_999);
+  const id = readInteger('intid', intid, NODE_IDS);
   if (date === '') reject('date', 'a date');
-  const clock = parseNumber(time, separator);
+  const clock = listReadings(time, CLOCK_TIMES, format);
   const minute =
-    parseTimeOfDay(describeAmbiguity(time, clock) ? time : `${clock ?? time}`) ??
+    parseTimeOfDay(clock.length === 1 ? `${clock[0]}` : time) ??
     reject('time', 'a time such as 0715 or 7:15');
   const counts = movements.map((key) => {
     const text = cell(key);
-    return EMPTY_COUNT.test(text) ? NOT_COUNTED : readInteger(key, text, VOLUMES.max);
+    return EMPTY_COUNT.test(text) ? NOT_COUNTED : readInteger(key, text, COUNTS);
   });
   return { id, intid, date, minute, counts, problems };
 };
@@ -157,7 +186,7 @@ export const parseVolumeFile = (
         others.push({ node, message: `in ${name}, ${message}` });
     }
     fields.forEach((field, at) => {
-      if (isNeeded && !header.read.has(at) && parseNumber(cleanField(field), header.separator))
+      if (isNeeded && !header.read.has(at) && parseDecimal(cleanField(field)))
         unread.add(nameColumn(header.headings, at));
     });
     if (problems.length === 0) rows.add({ line, node, date, minute }, header.movements, counts);

@@ -9,6 +9,7 @@ import { formatList } from '../../../protocol/list-text.ts';
 import { normaliseName } from '../../csv/column-names.ts';
 import { type Controller, isActuated } from '../utdf/controller.ts';
 import { type Phase, RECALL, selectPhases } from '../utdf/phases.ts';
+import { LENGTHS } from '../utdf/streets.ts';
 import type { Tables } from '../utdf/tables.ts';
 import {
   buildSignalGroups,
@@ -185,7 +186,10 @@ export const findStreetDifferences = ([first, ...later]: Versions): string[] =>
       first.controller.nodes.some((node) => {
         const [ours, theirs] = [first, other].map(({ tables }) =>
           [...(tables[table].get(node)?.get(normaliseName(record)) ?? [])]
-            .flatMap(([key, cell]) => (tables.number(cell) ? `${key} ${tables.number(cell)}` : []))
+            .flatMap(([key, cell]) => {
+              const value = tables.number(cell, record === 'Distance' ? LENGTHS : undefined);
+              return value ? `${key} ${value}` : [];
+            })
             .sort(),
         );
         return `${ours}` !== `${theirs}`;

@@ -6,6 +6,7 @@ import { readCells } from './cells.ts';
 import type { Controller } from './controller.ts';
 import { readControllers } from './controller-reader.ts';
 import { listingAllDefects } from './defects.ts';
+import { APPROACH_LENGTHS } from './lanes.ts';
 import { type Phase, readPhaseCells } from './phases.ts';
 import { readUnits } from './streets.ts';
 import { readTables, type Tables } from './tables.ts';
@@ -30,7 +31,6 @@ export interface ActuatedController extends Controller {
   readonly sensorsM: { readonly left: number; readonly other: number };
 }
 
-const NON_NEGATIVE = { min: 0, max: 100_000 };
 const ignoreWarning = () => {};
 /**
  * Synchro’s default distance from the stop line to the farthest upstream detector: 50 feet,
@@ -93,7 +93,9 @@ const readDetectorDistanceM = (
     .flatMap(({ node, heading, turn }) => {
       const key = `${heading}${turn === 's' ? 't' : turn}`;
       const column = { table: 'Lanes', node, records: tables.lanes.get(node), key };
-      return readCells(tables, column, ignoreWarning).optional('FirstDetect', NON_NEGATIVE) ?? [];
+      return (
+        readCells(tables, column, ignoreWarning).optional('FirstDetect', APPROACH_LENGTHS) ?? []
+      );
     })
     .filter((distance) => distance > 0);
   return distances.length === 0

@@ -5,8 +5,9 @@
  */
 import { normaliseName } from '../../csv/column-names.ts';
 import type { Warning } from '../../import/imported-district.ts';
+import { describeAmbiguity, isInRange, listReadings, type Range } from './numbers.ts';
 import type { Records } from './records.ts';
-import { describeAmbiguity, SynchroError, type Tables } from './tables.ts';
+import { SynchroError, type Tables } from './tables.ts';
 
 export type Warn = (warning: Warning) => void;
 
@@ -20,12 +21,6 @@ export class DefectError extends SynchroError {
     super(`${defect}; ${REMEDY}`);
     this.defect = defect;
   }
-}
-
-export interface Range {
-  readonly min: number;
-  readonly max: number;
-  readonly isInteger?: boolean;
 }
 
 export const integers = (min: number, max: number): Range => ({ min, max, isInteger: true });
@@ -73,7 +68,7 @@ const keyOf = (record: string): string => {
 };
 
 export const readCells = (
-  { number, onDefect }: Pick<Tables, 'number' | 'onDefect'>,
+  { format, onDefect }: Pick<Tables, 'format' | 'onDefect'>,
   { table, node, records, key, label }: Column,
   onWarning: Warn,
 ): Cells => {
@@ -91,13 +86,14 @@ export const readCells = (
     onDefect(describe(problem));
     return Number.NaN;
   };
-  const optional = (record: string, { min, max, isInteger = false }: Range) => {
+  const optional = (record: string, range: Range) => {
     const cell = text(record);
     if (cell === undefined) return undefined;
-    const value = number(cell) ?? Number.NaN;
-    const ambiguity = describeAmbiguity(cell, value, { min, max });
-    if (ambiguity) return damaged(`has ${record} ${ambiguity}`);
-    if (value >= min && value <= max && (!isInteger || Number.isInteger(value))) return value;
+    const readings = listReadings(cell, range, format);
+    if (readings.length > 1) return damaged(`has ${record} ${describeAmbiguity(cell, readings)}`);
+    const [value = Number.NaN] = readings;
+    if (isInRange(value, range)) return value;
+    const { min, max, isInteger } = range;
     const kind = isInteger ? 'an integer' : 'a number';
     return damaged(`has ${record} “${cell.slice(0, 40)}” instead of ${kind} from ${min} to ${max}`);
   };

@@ -69,7 +69,7 @@ const readDetectors = <Settings extends object>(
 ): (LaneDetector & Settings)[] | undefined => {
   const defects: string[] = [];
   const cells = readCells(
-    { number: tables.number, onDefect: (defect) => defects.push(defect) },
+    { format: tables.format, onDefect: (defect) => defects.push(defect) },
     { table: 'Lanes', node, records: tables.lanes.get(node), key, label: key.toUpperCase() },
     warn,
   );

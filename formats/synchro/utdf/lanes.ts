@@ -1,12 +1,15 @@
 /** Reads the lanes and the traffic of a Synchro node from the table [Lanes], in metres and hours. */
-import { type Cells, integers, type Range, readCells, type Warn } from './cells.ts';
+import { type Cells, integers, readCells, type Warn } from './cells.ts';
 import type { LaneColumn } from './lane-column.ts';
 import { ALL_HEADINGS, FREE, LANE_COUNTS, readSlots, TURNS } from './movements.ts';
+import type { Range } from './numbers.ts';
 import { readUnits } from './streets.ts';
 import type { Tables } from './tables.ts';
 import { restrictTurnsOnRed } from './turns-on-red.ts';
 
-export const VOLUMES = { min: 0, max: 100_000 };
+export const VOLUMES = { min: 0, max: 100_000, plausible: { min: 10, max: 10_000 } };
+/** The length of a turn bay, or the distance of a detector, in feet or metres. */
+export const APPROACH_LENGTHS = { min: 0, max: 100_000, plausible: { min: 3, max: 3000 } };
 const PERCENT = { min: 0, max: 100 };
 const IDEAL_FLOW_VPH = 1900;
 const GRADES = { min: -50, max: 50 };
@@ -72,7 +75,7 @@ export const readSharing = (cells: Cells): Pick<LaneColumn, 'sharesLeft' | 'shar
 
 const readGeometry = (cells: Cells, unitM: number) => {
   const width = cells.optional('Width', { min: 1, max: 100 });
-  const storage = cells.optional('Storage', { min: 0, max: 100_000 });
+  const storage = cells.optional('Storage', APPROACH_LENGTHS);
   return {
     lanes: cells.expected('Lanes', LANE_COUNTS, 'it has no lane of its own') ?? 0,
     ...readSharing(cells),

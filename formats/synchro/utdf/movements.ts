@@ -2,7 +2,7 @@
 import { COMPASS } from '../../import/group-names.ts';
 import { type Cells, integers, readCells, type Warn } from './cells.ts';
 import type { Phase } from './phases.ts';
-import type { Tables } from './tables.ts';
+import { NODE_IDS, type Tables } from './tables.ts';
 
 export type Turn = 's' | 'r' | 'l' | 't';
 
@@ -142,8 +142,6 @@ const readSharedLaneSlots = (cellsOf: (turnCode: string) => Cells, turnCode: str
   const records = turn === 'l' ? ['PermPhase', 'Phase'] : ['Phase', 'PermPhase'];
   return records.map((record) => readSlots(lane, record)).find(({ length }) => length > 0) ?? [];
 };
-
-export const NODE_IDS = integers(0, 999_999_999);
 
 const isHeading = (text: string | undefined): text is Heading =>
   text !== undefined && Object.hasOwn(HEADINGS, text);

@@ -4,7 +4,7 @@
  */
 import type { Warn } from './cells.ts';
 import { ALL_HEADINGS, type Heading } from './movements.ts';
-import type { Approach, Streets } from './streets.ts';
+import { type Approach, COORDINATES, LENGTHS, type Streets } from './streets.ts';
 
 /** The direction of travel, in degrees clockwise from north. */
 const BEARINGS: Readonly<Record<Heading, number>> = {
@@ -48,7 +48,7 @@ const findProblem = (streets: Streets, approach: Approach): string | undefined =
     links.get(node)?.get('distance')?.get(heading),
     back && links.get(from)?.get('distance')?.get(back),
   ];
-  const lengths = [own, other].map((text) => streets.tables.number(text) ?? Number.NaN);
+  const lengths = [own, other].map((text) => streets.tables.number(text, LENGTHS) ?? Number.NaN);
   return Math.max(...lengths) > LENGTH_FACTOR_MAX * Math.min(...lengths)
     ? `has Distance ${own} in [Links], but the opposite direction has ${other} at node ${from}; check both`
     : undefined;
@@ -69,7 +69,7 @@ const findNeighbourBehind = ({ tables: { links } }: Streets, { node, heading }: 
 /** False if a position is missing, or if both are equal. */
 const isReversed = ({ tables }: Streets, { node, heading }: Approach, from: string): boolean => {
   const read = (id: string, axis: string) =>
-    tables.number(tables.nodes.get(id)?.get(axis) ?? '') ?? Number.NaN;
+    tables.number(tables.nodes.get(id)?.get(axis), COORDINATES) ?? Number.NaN;
   const [east, north] = [read(node, 'x') - read(from, 'x'), read(node, 'y') - read(from, 'y')];
   const toRadians = (degrees: number) => (degrees * Math.PI) / 180;
   const bearing = toRadians(BEARINGS[heading]);

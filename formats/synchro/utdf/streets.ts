@@ -1,7 +1,7 @@
 /** Reads the street network of a UTDF file in metres and seconds: positions, names and approaches. */
 import { integers, readCells, type Warn } from './cells.ts';
-import { HEADINGS, type Heading, LANE_COUNTS, NODE_IDS } from './movements.ts';
-import type { Tables } from './tables.ts';
+import { HEADINGS, type Heading, LANE_COUNTS } from './movements.ts';
+import { NODE_IDS, type Tables } from './tables.ts';
 
 /** Factors that convert the file's units to metres and to metres per second. */
 interface Units {
@@ -36,8 +36,8 @@ export interface Streets {
   readName(nodes: readonly string[]): string;
 }
 
-const LENGTHS = { min: 0, max: 10_000_000 };
-const COORDINATES = { min: -1_000_000_000, max: 1_000_000_000 };
+export const LENGTHS = { min: 0, max: 10_000_000, plausible: { min: 10, max: 100_000 } };
+export const COORDINATES = { min: -1_000_000_000, max: 1_000_000_000 };
 /** The speeds, in miles or kilometres per hour, that a district file can state. */
 const SPEEDS = { min: 0, max: 150 };
 const NAME_LENGTH_MAX = 100;

@@ -7,8 +7,17 @@
 import { appendTo } from '../../../protocol/collections.ts';
 import { normaliseName } from '../../csv/column-names.ts';
 import type { CreateLineError, ReportLine } from '../../csv/lines.ts';
-import { type CsvRecord, readRecords, splitRecords } from '../../csv/records.ts';
+import { assertSingleRow, type CsvRecord, readRecords, splitRecords } from '../../csv/records.ts';
 import { withDestinations } from './derived-destinations.ts';
+import {
+  describeAmbiguity,
+  findDecimalMarks,
+  listReadings,
+  type NumberFormat,
+  parseDecimal,
+  type Range,
+} from './numbers.ts';
+import { isRecordName } from './record-names.ts';
 import type { Records, Row } from './records.ts';
 
 /** An error in a UTDF file. The message is intended to be printed after the file name. */
@@ -51,7 +60,7 @@ export interface Tables {
   readonly plans: readonly string[];
   /** The id of the timing plan that is selected in these tables. */
   readonly plan: string | undefined;
-  readonly separator: string;
+  readonly format: NumberFormat;
   /** The tables have the last row of each. */
   readonly repeated: readonly RepeatedRecord[];
   /** If set, a damaged cell is reported here and read as NaN, instead of ending the reading. */
@@ -61,16 +70,18 @@ export interface Tables {
   /** Returns the tables of the same file with another timing plan selected. */
   withPlan(id: string): Tables;
   /**
-   * Parses a number in this file's number format. Returns undefined if the value is missing or
-   * invalid.
+   * Parses a number. Returns undefined if it is missing, invalid or ambiguous. A value that can reach
+   * 1,000 needs its `range`, because a mark is otherwise taken for a decimal mark.
    */
-  number(text: string | undefined): number | undefined;
+  number(text: string | undefined, range?: Range): number | undefined;
 }
 
 const REQUIRED_TABLES = ['nodes', 'links', 'lanes', 'timeplans', 'phases'] as const;
 const SEPARATOR = /record\s*name["']?\s*([,;\t|])/i;
 /** Matches the empty columns to the left of the tables. */
 const MARGIN = /^([,;\t|"]*)record\s*name/im;
+/** Matches the title of a table, and the first cell of its header. */
+const STRUCTURE = /^(\[(network|nodes|links|lanes|timeplans|phases)\]|record\s*name|intid)$/i;
 /** Matches the header of a single-table UTDF file, such as Timing.csv. */
 const SINGLE_TABLE = /^"?(planid|intid)"?[,;\t]/im;
 
@@ -84,6 +95,11 @@ export const isUtdf = (head: string): boolean => SEPARATOR.test(head) || SINGLE_
 export const readTables = (text: string, requestedPlan?: string, onLine?: ReportLine): Tables => {
   const separator = SEPARATOR.exec(text)?.[1] ?? ',';
   const firstColumn = (MARGIN.exec(text)?.[1] ?? '').split(separator).length - 1;
+  // Few files have an ambiguous number, and only those are read a second time.
+  let marks: string[] | undefined;
+  const listDecimalMarks = () =>
+    (marks ??= findDecimalMarks(readRows(text, separator).flatMap(({ fields }) => fields)));
+  const format = { separator, listDecimalMarks };
   const tables = new Map<string, Table>();
   let table: Table | undefined;
   for (const { record, fields } of readRows(text, separator, onLine)) {
@@ -94,7 +110,10 @@ export const readTables = (text: string, requestedPlan?: string, onLine?: Report
       table = tables.get(normaliseName(title)) ?? new Table(firstColumn);
       table.startSection();
       tables.set(normaliseName(title), table);
-    } else if (first !== '') table?.add(fields, separator, record);
+    } else if (first !== '') table?.add(fields, format, record);
+    const isRow = (cells: readonly string[]) =>
+      STRUCTURE.test(cells[firstColumn] ?? '') || table?.isRow(cells, fields) === true;
+    assertSingleRow(record, { separator, isRow, createError: createLineError });
   }
   const missing = REQUIRED_TABLES.filter((name) => !tables.has(name));
   if (missing.length > 0) {
@@ -114,7 +133,7 @@ export const readTables = (text: string, requestedPlan?: string, onLine?: Report
       plans.length > 0 ? `available plans: ${plans.join(', ')}` : 'the file has no named plans';
     throw new SynchroError(`timing plan ${requestedPlan} not found (${available})`);
   }
-  return selectPlan(tables, { plans, plan, separator });
+  return selectPlan(tables, { plans, plan, format });
 };
 
 function* readRows(text: string, separator: string, onLine?: ReportLine) {
@@ -127,9 +146,9 @@ function* readRows(text: string, separator: string, onLine?: ReportLine) {
 
 const selectPlan = (
   tables: ReadonlyMap<string, Table>,
-  selection: Pick<Tables, 'plans' | 'plan' | 'separator'>,
+  selection: Pick<Tables, 'plans' | 'plan' | 'format'>,
 ): Tables => {
-  const { plans, plan, separator } = selection;
+  const { plans, plan, format } = selection;
   const recordsOf = (name: string) => tables.get(name)?.recordsForPlan(plan) ?? new Map();
   return {
     plans,
@@ -140,16 +159,31 @@ const selectPlan = (
     lanes: withDestinations(recordsOf('lanes'), recordsOf('links')),
     timeplans: recordsOf('timeplans'),
     phases: recordsOf('phases'),
-    separator,
+    format,
     repeated: REQUIRED_TABLES.flatMap((name) => tables.get(name)?.findRepeated(plan) ?? []),
     locate: (row) => [...tables.values()].find((one) => one.locations.has(row))?.locations.get(row),
     withPlan: (id) => selectPlan(tables, { ...selection, plan: id }),
-    number: (text) => parseNumber(text, separator),
+    number: (text, range) => {
+      if (text === undefined || !range) return parseDecimal(text);
+      const readings = listReadings(text, range, format);
+      return readings.length === 1 ? readings[0] : undefined;
+    },
   };
 };
 
+export const NODE_IDS: Range = { min: 0, max: 999_999_999, isInteger: true };
 /** Matches the records whose values are node ids. */
 const ID_RECORD = /^(upid|upnode|destnode|node\d+)$/;
+
+const isNumber = (cell: string): boolean => parseDecimal(cell) !== undefined;
+
+/** The columns that every row of their table fills, each with a test of its content. */
+const KEY_TESTS = new Map([
+  ['recordname', isRecordName],
+  ['intid', isNumber],
+  ['x', isNumber],
+  ['y', isNumber],
+]);
 
 /** A table row with its node id and record name. */
 interface NodeRecord {
@@ -187,7 +221,21 @@ class Table {
     this.#columns = undefined;
   }
 
-  add(fields: readonly string[], separator: string, { text, line }: CsvRecord): void {
+  /** True if the cells of a line inside a record fit the key columns. `fields` are the record's own. */
+  isRow(cells: readonly string[], fields: readonly string[]): boolean {
+    const keys = (this.#columns ?? []).flatMap((column, index) => {
+      const fits = KEY_TESTS.get(column);
+      return fits ? { fits, cell: cells[index], own: fields[index] } : [];
+    });
+    // Ditto marks in a key column leave the line's cell empty, and the record's cell invalid.
+    const failed = keys.filter(({ fits, cell = '' }) => !fits(cell));
+    return (
+      failed.length < keys.length &&
+      failed.every(({ fits, cell, own }) => cell === '' && own && !fits(own))
+    );
+  }
+
+  add(fields: readonly string[], format: NumberFormat, { text, line }: CsvRecord): void {
     const name = normaliseName(fields[this.#firstColumn] ?? '');
     if (!this.#columns) {
       const names = fields.map(normaliseName);
@@ -211,10 +259,13 @@ class Table {
       }
       // Node ids are compared as text, and a spreadsheet may write 1001 as 1,001.00.
       const isId = column === 'intid' || (hasIds && column !== 'planid');
-      const id = isId ? parseNumber(value, separator) : undefined;
-      const ambiguity = describeAmbiguity(value, id);
-      if (ambiguity) throw createLineError(line, `has the node ${ambiguity}; correct the cell`);
-      row.set(column, `${id ?? value}`);
+      const ids = isId ? listReadings(value, NODE_IDS, format) : [];
+      if (ids.length > 1)
+        throw createLineError(
+          line,
+          `has the node ${describeAmbiguity(value, ids)}; correct the cell`,
+        );
+      row.set(column, `${ids[0] ?? value}`);
     });
     const lineCount = text.includes('\n') ? text.split('\n').length : 1;
     this.locations.set(row, {
@@ -264,43 +315,3 @@ class Table {
     return nodes;
   }
 }
-
-/** The fast path: nearly all of the cells of a city's file are written like this. */
-const PLAIN_NUMBER = /^-?\d+(\.\d+)?$/;
-/** A decimal number, optionally after an asterisk, which marks a value that overrides another. */
-const DECIMAL = /^\*?([-+]?(\d+(\.\d*)?|\.\d+)(e[-+]?\d+)?)$/i;
-/** Matches a thousands separator that cannot be a decimal mark, as in 1 234, 1'234 or 1.234,5. */
-const GROUPING = /(?<=\d)([\s'’](?=\d{3}\b)|\.(?=(\d{3}\.)*\d{3},)|,(?=(\d{3},)*\d{3}\.))/g;
-const THOUSANDS = /^-?\d{1,3}(,\d{3})+(\.\d+)?$/;
-
-/**
- * Parses a number. A comma is treated as a decimal separator, except in a comma-separated file
- * where it is used as a thousands separator.
- */
-export const parseNumber = (cell: string | undefined, separator: string): number | undefined => {
-  if (cell === undefined) return undefined;
-  if (PLAIN_NUMBER.test(cell)) return Number(cell);
-  const text = cell.replaceAll(GROUPING, '').replace('−', '-');
-  const isThousands = separator === ',' && THOUSANDS.test(text);
-  const digits = DECIMAL.exec(isThousands ? text.replaceAll(',', '') : text.replace(',', '.'))?.[1];
-  return digits === undefined ? undefined : Number(digits);
-};
-
-const ONE_GROUP = /^\*?[-+−]?[1-9]\d{0,2}[.,]\d{3}$/;
-
-/**
- * Describes a cell such as 1.300, if it was parsed as the decimal `value` but would also be within
- * its range as thousands. The other cells cannot decide, because a file may mix number formats.
- */
-export const describeAmbiguity = (
-  cell: string,
-  value: number | undefined,
-  { min, max } = { min: 0, max: Number.POSITIVE_INFINITY },
-): string | undefined => {
-  // Nearly all of the 17 million cells of a year of counts are too short to match.
-  if (cell.length < '1.000'.length || !ONE_GROUP.test(cell)) return undefined;
-  if (value === undefined || Math.abs(value) >= 1000) return undefined;
-  const thousands = Math.round(1000 * value);
-  if (thousands < min || thousands > max) return undefined;
-  return `“${cell}” with an ambiguous thousands separator (write ${thousands}, or fewer decimals)`;
-};

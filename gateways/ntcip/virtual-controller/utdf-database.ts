@@ -4,6 +4,7 @@ import { integers, readCells, type Warn } from '../../../formats/synchro/utdf/ce
 import type { Controller } from '../../../formats/synchro/utdf/controller.ts';
 import { readControllers } from '../../../formats/synchro/utdf/controller-reader.ts';
 import { wrapToCycle } from '../../../formats/synchro/utdf/cycle-time.ts';
+import { VOLUMES } from '../../../formats/synchro/utdf/lanes.ts';
 import {
   formatMovement,
   LANE_COUNTS,
@@ -106,7 +107,7 @@ const readTraffic = (tables: Tables, movement: Movement, warn: Warn): JunctionMo
     protectedPhases: movement.protectedBy,
     permittedPhases: movement.permittedBy,
     lanes: lanes.optional('Lanes', LANE_COUNTS) ?? 0,
-    volumePerHour: lanes.optional('Volume', { min: 0, max: 100_000 }) ?? 0,
+    volumePerHour: lanes.optional('Volume', VOLUMES) ?? 0,
     speedMph: isMetric ? speed * MPH_PER_KMH : speed,
   };
 };

@@ -46,6 +46,12 @@ test.each([
   expect(await read(text)).toEqual(DETECTORS);
 });
 
+test.each([0, 1, 2, 3, 4])('a note in column %i may have line breaks and commas', async (at) => {
+  const header = ['DeviceId', 'Phase', 'Function', 'Parameter'].toSpliced(at, 0, 'Note');
+  const cells = ['12', '2', 'Advance', '1'].toSpliced(at, 0, '"Main Street\nroutes 1,2,7"');
+  expect(await read(`${header}\n${cells}\n`)).toHaveLength(1);
+});
+
 test.each([
   ['DeviceId,Phase,Function,Parameter\n', /detectors lists no detectors$/],
   ['DeviceId,Phase,Function,Parameter\n12,two,Advance,1', /:2: Phase must be an integer, but/],
@@ -56,6 +62,14 @@ test.each([
   [
     'DeviceId,Phase,Function,Parameter,Note\n12,2,Advance,1,"\n12,2,Advance,2,"\n',
     /:2 has a quote that joins the rows up to the quote in line 3; /,
+  ],
+  [
+    'DeviceId,Phase,Function,Parameter\n12,2,Advance,1\n12,2,",2\n12,6,",3\n',
+    /:3 has a quote that joins the rows up to the quote in line 4; /,
+  ],
+  [
+    'DeviceId,Phase,Function,Parameter,"\n12,2,Advance,1,"\n12,2,Advance,2\n',
+    /:1 has a quote that joins the rows up to the quote in line 2; /,
   ],
   ['D\0\0\0e\0\0\0', /detectors: unsupported encoding \(UTF-32\); save the file as UTF-8/],
   ['PK\x03\x04', /detectors is a workbook or a zip archive; save the sheet as CSV/],
