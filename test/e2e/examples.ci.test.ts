@@ -11,6 +11,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Example } from '../../cli/options/documented-command.ts';
 import { commands } from '../cli/all-commands.ts';
 import { isInstalled, makeSmallTown, warnIfSumoMissing } from '../simulation/traffic/small-town.ts';
+import { sized } from '../size.ts';
 import { ROOT } from '../source-text.ts';
 import { discoveryPort, Sandbox } from './processes.ts';
 
@@ -136,7 +137,10 @@ const examples = commands
 const selfContained = examples.filter(
   ({ name, needs }) => needs === undefined && !TESTED_ELSEWHERE.includes(name),
 );
-const withSumo = examples.filter(({ needs }) => needs === 'SUMO');
+// Each example with SUMO is a study. The small size runs only the first of each command.
+const withSumo = examples
+  .filter(({ needs }) => needs === 'SUMO')
+  .filter(({ name }, k, all) => sized(name !== all[k - 1]?.name, true));
 const others = examples.filter(
   ({ needs }) => needs && needs !== 'SUMO' && !NEEDS_TESTED_ELSEWHERE.includes(needs),
 );

@@ -1,17 +1,18 @@
-/** Imports a Synchro file, runs its controllers and judges their bulbs. */
+/** Imports a Synchro file, runs every `step`th controller and judges its bulbs. */
 import type { NumberedIntersection } from '../../protocol/district/district.ts';
 import { judgeBulbs, readRows } from '../../tools/synchro/bulb-judge.ts';
 import { recordBulbs } from '../../tools/synchro/bulb-recording.ts';
 import { importNode } from '../formats/synchro/utdf-fixture.ts';
 
-export const judge = async (text: string, edit = (one: NumberedIntersection) => one) => {
+export const judge = async (text: string, edit = (one: NumberedIntersection) => one, step = 1) => {
   const [{ district }, rows] = [importNode(text), readRows(text)];
+  const sample = district.intersections.filter((_, k) => k % step === 0);
   const result = {
-    controllers: district.intersections.length,
+    controllers: sample.length,
     ambers: 0,
     violations: [] as string[],
   };
-  for (const intersection of district.intersections.map(edit)) {
+  for (const intersection of sample.map(edit)) {
     const { changes, problems } = await recordBulbs(district, intersection);
     const { ambers, violations } = judgeBulbs(rows, intersection, changes);
     result.ambers += ambers;

@@ -1,4 +1,4 @@
-/** The lamps of all controllers of Tempe match their UTDF file, under every kind of plan. */
+/** The lamps of the controllers of Tempe match their UTDF file, under every kind of plan. */
 
 import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
@@ -11,6 +11,7 @@ import { MODES } from '../../tools/synchro/timing-comparison.ts';
 import { judgeController, judgeSecondPlan } from '../../tools/synchro/timing-exceptions.ts';
 import { readUtdfControllers } from '../../tools/synchro/utdf-reader.ts';
 import { externalData } from '../external-data.ts';
+import { sized } from '../size.ts';
 
 const tempe = externalData('field/tempe/UTDF.csv');
 if (!existsSync(tempe)) console.log(`skipped the city of Tempe: ${tempe} does not exist`);
@@ -19,17 +20,23 @@ describe.runIf(existsSync(tempe))('Tempe', () => {
   /** Seven controllers with a pedestrian-only phase. */
   const exceptions = ['47', '54', '95', '209', '507', '514', '537'];
 
+  const sample = sized(['5', '47', '93', '106', '159', '162'], undefined);
+  const isJudged = ({ id }: { id: string }) => sample?.includes(id) ?? true;
+  const expected = exceptions.filter((id) => isJudged({ id }));
+
   test.for(MODES)(
     'the controllers are within 1 s of the file, except for known reasons: %s',
     (mode) => {
       const text = readFileSync(tempe, 'utf8');
       const { district } = importUtdf(text, { name: 'tempe' });
       const controllers = readUtdfControllers(text);
-      const verdicts = controllers.map((one) => judgeController(district, one, mode));
+      const verdicts = controllers
+        .filter(isJudged)
+        .map((one) => judgeController(district, one, mode));
       const deviating = verdicts.filter(({ excessive }) => excessive.length > 0);
       expect(controllers).toHaveLength(227);
       expect(deviating.filter(({ reason }) => reason === undefined)).toEqual([]);
-      expect(deviating.map(({ id }) => id)).toEqual(mode === 'fixed' ? [] : exceptions);
+      expect(deviating.map(({ id }) => id)).toEqual(mode === 'fixed' ? [] : expected);
     },
   );
 
@@ -37,7 +44,7 @@ describe.runIf(existsSync(tempe))('Tempe', () => {
     timeout: 1_200_000,
   }, async () => {
     const text = readFileSync(tempe, 'utf8');
-    const retimed = retimeUtdf(parseSynchroInput(text), {
+    const retimed = retimeUtdf(parseSynchroInput(text, sample && { signals: sample }), {
       cycles: { minS: 100, maxS: 100 },
       breakCoordination: true,
       name: 'tempe',
@@ -46,11 +53,12 @@ describe.runIf(existsSync(tempe))('Tempe', () => {
     const plans = [text, retimed].flatMap((one, k) => listTimingPlans(readTables(one), `plan${k}`));
     const { district } = importUtdf(text, { name: 'tempe', plans });
     const controllers = readUtdfControllers(retimed);
-    expect(controllers.filter(({ cycleS }) => cycleS === 100)).toHaveLength(170);
+    const changed = controllers.filter(isJudged).filter(({ cycleS }) => cycleS === 100);
+    expect(changed).toHaveLength(sized(6, 170));
     const deviating: string[] = [];
-    for (const expected of controllers)
-      if ((await judgeSecondPlan(district, expected)).excessive.length > 0)
-        deviating.push(expected.id);
-    expect(deviating).toEqual(exceptions);
+    for (const controller of controllers.filter(isJudged))
+      if ((await judgeSecondPlan(district, controller)).excessive.length > 0)
+        deviating.push(controller.id);
+    expect(deviating).toEqual(expected);
   });
 });

@@ -12,6 +12,7 @@ import { spawnSync } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
 import type * as Explore from '../../../simulation/model-checker/breadth-first-search.ts';
 import type * as Worlds from '../../../simulation/model-checker/cluster-state-space.ts';
+import { sized } from '../../size.ts';
 import { type CheckName, type CopiedModels, checks, shippedChecks } from './sabotage-checks.ts';
 import { type Copy, copyCommands, copyOf, original, type Sabotage } from './sabotaged-copy.ts';
 
@@ -375,7 +376,7 @@ describe('mutations of the machines', () => {
 describe('`greenwave check`', () => {
   /** The two minutes are processor time, which a busy machine may take much longer to give. */
   const CPU_SECONDS_MAX = 120;
-  const TIMEOUT_MS = 900_000;
+  const TIMEOUT_MS = 1_200_000;
   const findCase = (fault: string) =>
     cases[`the model checker finds a violation if ${fault}`] as Case;
   const { also: _, ...doubleVote } = findCase('a node votes twice in one term');
@@ -393,16 +394,17 @@ describe('`greenwave check`', () => {
     expect(status).toBe(1);
   });
 
-  test.each([
+  const faults: [string, string, RegExp][] = [
     ['a node votes twice in one term', 'election', /had persisted a vote|are both leaders/],
     ['a vote is not restored after a restart', 'election', /had persisted a vote|are both leaders/],
     ['a vote is sent before it is persisted', 'election', /but its persisted vote is/],
     ['logs are not compared before voting', 'election', /whose log ends at 2@1, votes for c/],
     ['an entry is acknowledged before it is durable', 'replica', /which is not on its disk/],
     ['an entry of an older term is committed by counting replicas', 'replica', /by counting/],
-  ])(
+  ];
+
+  test.each(faults.slice(0, sized(1, Infinity)))(
     'prints a counterexample within two minutes if %s',
-    { timeout: TIMEOUT_MS },
     (fault, model, found) => {
       const { status, stdout } = check(findCase(fault), model);
       expect(/^violation.*/m.exec(stdout)?.[0], stdout).toMatch(found);

@@ -8,6 +8,7 @@ import type * as Cities from '../../../simulation/district/simulation.ts';
 import type * as Simulate from '../../../simulation/scenarios/run-seed.ts';
 import type { SimulateOptions } from '../../../simulation/scenarios/simulate-options.ts';
 import type * as Loads from '../../../simulation/scenarios/workload.ts';
+import { listSeeds, sized } from '../../size.ts';
 import { type Copy, copyOf, original } from '../model-checker/sabotaged-copy.ts';
 
 /**
@@ -45,9 +46,10 @@ test('without a pre-vote, an isolated node that rejoins deposes the leader', asy
 const violatedBySeeds = async (
   { load }: Copy,
   options: Partial<SimulateOptions> = {},
+  seeds = [1, 2, 3],
 ): Promise<string[]> => {
   const { simulate } = (await load('simulation/scenarios/run-seed.ts')) as typeof Simulate;
-  for (const seed of [1, 2, 3]) {
+  for (const seed of seeds) {
     const run = { seed, nodes: 5, durationMs: 60_000, faults: 'heavy' as const, ...options };
     const { violations } = await simulate(run);
     if (violations.length > 0) return violations.map(({ invariant }) => invariant);
@@ -61,7 +63,7 @@ test('seeded runs detect an acknowledgement that is sent before the entry is per
     replace: 'index: Math.min(durable, matched) }',
     by: 'index: matched + 0 * durable }',
   };
-  expect(await violatedBySeeds(original)).toEqual([]);
+  expect(await violatedBySeeds(original, {}, listSeeds(1, sized(1, 3)))).toEqual([]);
   expect(await violatedBySeeds(copyOf(tooEarly))).toEqual(['acknowledged is durable']);
 });
 

@@ -50,7 +50,6 @@ warnIfSumoMissing('the delay regression test');
 
 test.skipIf(!isInstalled || !hasSumo('netgenerate', process.env))(
   'adaptive control keeps its recorded delays',
-  { timeout: 300_000 },
   async ({ skip }) => {
     const sumo = await readInstalledVersion(process.env);
     if (process.env['UPDATE_GOLDEN'] === '1') {

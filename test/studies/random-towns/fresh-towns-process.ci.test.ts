@@ -14,6 +14,7 @@ import { generateScenario } from '../../../studies/random-towns/random-scenario.
 import { Process } from '../../e2e/processes.ts';
 import { removeFolder } from '../../remove-folder.ts';
 import { isInstalled, warnIfSumoMissing } from '../../simulation/traffic/small-town.ts';
+import { sized } from '../../size.ts';
 
 const canRun = isInstalled && hasSumo('netgenerate', process.env);
 warnIfSumoMissing('the generation of random scenarios');
@@ -36,7 +37,6 @@ const contents = (file: string) =>
 
 test.skipIf(!canRun)(
   'a generated scenario is determined by its seed, and is congested under its fixed-time programs',
-  { timeout: 600_000 },
   async () => {
     const [one, same, other] = [
       await generateCrossings(),
@@ -54,10 +54,9 @@ test.skipIf(!canRun)(
 
 test.skipIf(!canRun)(
   'adaptive control keeps the queues of an overloaded grid from locking around a block',
-  { timeout: 600_000 },
   async () => {
     const file = await generateScenario(join(folder, 'grid'), 'evaluation 2026-12-27', 'town-02');
-    for (const sensing of ['loops,missed=10%', 'vehicles'] as const) {
+    for (const sensing of (['loops,missed=10%', 'vehicles'] as const).slice(0, sized(1, 2))) {
       const options = { control: 'adaptive', sensing, seed: 2, keepClearanceTimes: true } as const;
       const { figures } = await performRun({ file, options });
       expect(figures.teleports).toBeLessThanOrEqual(2);
@@ -68,7 +67,6 @@ test.skipIf(!canRun)(
 
 test.skipIf(!canRun)(
   'a generated scenario with crossings has pedestrians, and SUMO accepts its baseline programs',
-  { timeout: 120_000 },
   async () => {
     const file = await generateCrossings();
     const own = { control: 'sumo-actuated', seed: 1, teleportS: 300 } as const;
@@ -80,13 +78,12 @@ test.skipIf(!canRun)(
 
 test.skipIf(!canRun)(
   'by default, nodes that run a program with short pedestrian clearances have its delay',
-  { timeout: 180_000 },
   async () => {
     const file = await generateCrossings();
     const compare = async (...args: string[]) => {
       const options = ['--seeds', '1..1', '--until', '300', '--detection', 'vehicles,connected=5%'];
       const drive = new Process(['drive', file, ...options, '--json', ...args], folder);
-      expect(await drive.ended(120_000)).toBe(0);
+      expect(await drive.ended(600_000)).toBe(0);
       return JSON.parse(drive.stdout.trim().split('\n').at(-1) ?? '');
     };
     const { means } = await compare();

@@ -116,11 +116,6 @@ const cases: Record<string, Case> = {
  * reached.
  */
 const SIMULATIONS_MAX = 4000;
-/**
- * Timeout per test. Detecting an injected bug takes one or two seconds, but the CPU may be shared
- * with other tests.
- */
-const TIMEOUT_MS = 120_000;
 
 const loadSabotagedRules = async (sabotage: Omit<Sabotage, 'file'>): Promise<Rules> => {
   const copy = copyOf({ file, ...sabotage });
@@ -133,17 +128,13 @@ const loadSabotagedRules = async (sabotage: Omit<Sabotage, 'file'>): Promise<Rul
 };
 
 describe('mutations of the right-of-way rules', () => {
-  test.each(Object.entries(cases))(
-    '%s',
-    async (_, { firstSeed = 1, ...sabotage }) => {
-      const rules = await loadSabotagedRules(sabotage);
-      let violation: string | undefined;
-      for (let k = 0; violation === undefined && k < SIMULATIONS_MAX; k += 1) {
-        const seed = ((firstSeed - 1 + k) % SIMULATIONS_MAX) + 1;
-        violation = new RightsSimulation(rules, seed).run(STEPS);
-      }
-      expect(violation).toMatch(/^n\d\.\d+ by .* and n\d\.\d+ by .* for [\d.e-]+ ms$/);
-    },
-    TIMEOUT_MS,
-  );
+  test.each(Object.entries(cases))('%s', async (_, { firstSeed = 1, ...sabotage }) => {
+    const rules = await loadSabotagedRules(sabotage);
+    let violation: string | undefined;
+    for (let k = 0; violation === undefined && k < SIMULATIONS_MAX; k += 1) {
+      const seed = ((firstSeed - 1 + k) % SIMULATIONS_MAX) + 1;
+      violation = new RightsSimulation(rules, seed).run(STEPS);
+    }
+    expect(violation).toMatch(/^n\d\.\d+ by .* and n\d\.\d+ by .* for [\d.e-]+ ms$/);
+  });
 });
