@@ -2,6 +2,7 @@
 // The program's tests may replace the global timers with fake ones.
 import { setTimeout } from 'node:timers';
 import { BunWebSocket } from '../runtime/http/bun-websocket.ts';
+import { ServerCheck } from '../runtime/http/local-user.ts';
 import { SendingWebSocket } from '../runtime/http/sending-websocket.ts';
 import {
   connectInspector,
@@ -17,7 +18,8 @@ const Socket = process.versions['bun'] ? BunWebSocket : SendingWebSocket;
 /**
  * Sends actors to `greenwave inspect --accept-actors`. The inspector may start later, or restart.
  * All calls with the same `url` share one connection, which needs no closing: it keeps a program
- * alive for at most 1 s. A server gets nothing until it has identified itself as the inspector.
+ * alive for at most 1 s. A server gets nothing until it has identified itself as the inspector,
+ * and on this host as the inspector of the same user.
  *
  * @param options - The address of the inspector, if it is not `ws://127.0.0.1:8080`, and the
  * fields to redact.
@@ -31,9 +33,28 @@ const Socket = process.versions['bun'] ? BunWebSocket : SendingWebSocket;
  * createActor(createMachine({ id: 'door' }), { inspect: createInspector() }).start();
  * ```
  */
-export const createInspector = (options: InspectorOptions = {}): Inspect =>
-  connectInspector(options, {
-    connect: (url, listeners) => new Socket(url, { ...listeners, greeting: GREETING }),
+export const createInspector = (options: InspectorOptions = {}): Inspect => {
+  let hasWarned = false;
+  const accepts = (check: ServerCheck, greeting: string): boolean => {
+    if (!greeting.startsWith(GREETING)) return false;
+    if (options.insecure || check.isTrusted(greeting.slice(GREETING.length))) return true;
+    if (!hasWarned)
+      console.error(
+        `greenwave: the inspector at ${check.url.host} may belong to another user, so it gets no actors; run it as this user, or set \`insecure: true\``,
+      );
+    hasWarned = true;
+    return false;
+  };
+  return connectInspector(options, {
+    connect: (url, listeners) => {
+      const check = new ServerCheck(url);
+      return new Socket(check.url, {
+        ...listeners,
+        headers: check.headers,
+        accepts: (greeting) => accepts(check, greeting),
+      });
+    },
     schedule: (callback, delayMs) => void setTimeout(callback, delayMs).unref(),
     sendsHeartbeats: true,
   });
+};

@@ -9,6 +9,7 @@
  */
 
 import { join } from 'node:path';
+import { PRIVATE_FOLDER_MODE } from '../cabinet/host/private-folder.ts';
 import type { District } from '../protocol/district/resolved-district.ts';
 import { messageOf } from '../protocol/error-message.ts';
 import { ignoreErrors } from '../protocol/ignore-errors.ts';
@@ -16,7 +17,6 @@ import type { JournalLine } from '../protocol/journal/journal.ts';
 import { latchFolder } from './files/state-folder.ts';
 import { checkWritableFolder } from './files/system-errors.ts';
 import { storeReport } from './io/disk.ts';
-import { REPORTS_MODE } from './io/disk-job.ts';
 import { VERSION } from './version.ts';
 
 /** The exit code after a crash. */
@@ -56,7 +56,7 @@ export const handleCrashes = ({
   flush = async () => {},
 }: CrashHandlerOptions): CrashReporter => {
   const lines = new RecentLines();
-  const folderError = checkWritableFolder(folder, REPORTS_MODE);
+  const folderError = checkWritableFolder(folder, PRIVATE_FOLDER_MODE);
   if (folderError !== undefined) report(`crash reports cannot be saved: ${folderError}`);
   let hasCrashed = false;
   let isExiting = false;

@@ -1,11 +1,13 @@
 /**
  * A node's connection to an inspector. It reconnects automatically, and limits the data buffered
  * for an inspector that is not reading. The stream is one-way: messages from the inspector are
- * ignored. A server gets nothing unless it identifies itself as the inspector.
+ * ignored. A server gets nothing unless it identifies itself as the inspector, and on this host as
+ * the inspector of the same user.
  */
 import { createRequire } from 'node:module';
 import type WebSocket from 'ws';
 import type { InspectorFeed, InspectorOutput } from '../actors/observability/inspector-feed.ts';
+import { ServerCheck } from './http/local-user.ts';
 
 /**
  * The default port of `@statelyai/inspect`. Using it lets that library's WebSocket receivers
@@ -18,7 +20,7 @@ export const INSPECTOR_URL = `ws://127.0.0.1:${INSPECTOR_PORT}`;
  * cannot impersonate a node.
  */
 export const NODE_HEADER = 'greenwave-node';
-/** The header of the handshake's response that identifies the inspector. */
+/** The header of the handshake's response that identifies the inspector, and proves its user. */
 export const INSPECTOR_HEADER = 'greenwave-inspector';
 
 /** The delay before reconnecting, and the timeouts for connecting and closing. */
@@ -36,6 +38,8 @@ export interface StreamOptions {
   readonly url: string;
   /** The district name and node id, as they appear in the node's actor ids. */
   readonly name: string;
+  /** If true, the inspector may be another user's. */
+  readonly insecure?: boolean | undefined;
   readonly report: (message: string) => void;
 }
 
@@ -93,22 +97,25 @@ export class InspectorStream implements InspectorOutput {
   }
 
   #connect(): void {
-    const { url, name } = this.#options;
+    const { url, name, insecure } = this.#options;
+    const check = new ServerCheck(url);
     // Load `ws` lazily: it uses 5 MB of memory, and few nodes are inspected.
     const Socket = createRequire(import.meta.url)('ws') as typeof WebSocket;
-    const socket = new Socket(url, {
-      headers: { [NODE_HEADER]: encodeURIComponent(name) },
+    const socket = new Socket(check.url, {
+      headers: { ...check.headers, [NODE_HEADER]: encodeURIComponent(name) },
       handshakeTimeout: CONNECT_TIMEOUT_MS,
       perMessageDeflate: false,
     });
     this.#socket = socket;
-    let isInspector = false;
-    socket.on('upgrade', ({ headers }) => {
-      isInspector = INSPECTOR_HEADER in headers;
+    let refusal: string | undefined;
+    socket.on('upgrade', ({ headers: { [INSPECTOR_HEADER]: proof } }) => {
+      if (proof === undefined) refusal = 'the server there is not the inspector of this release';
+      else if (!insecure && !check.isTrusted(String(proof)))
+        refusal = 'the server there may belong to another user';
     });
     socket.on('open', () => {
-      if (!isInspector) {
-        this.#reportLoss('the server there is not the inspector of this release');
+      if (refusal !== undefined) {
+        this.#reportLoss(refusal);
         return socket.terminate();
       }
       this.#hasReportedLoss = false;

@@ -14,6 +14,7 @@ import {
   AUTHENTICATION_FAULT_TEXTS,
   type Authorship,
   hasProof,
+  hasUserKeyId,
   type MessageAuthenticator,
   UNEXPECTED_MAC_TEXT,
 } from '../../protocol/cluster/message-authentication.ts';
@@ -196,6 +197,7 @@ export class Admission {
     }
     if (!keyed) {
       if (!hasProof(bytes)) return { by: 'operator' };
+      if (this.#isUnrelated(bytes)) return undefined;
       this.#options.onKeyRejected?.(bytes);
       rejections.add({ why: 'sealed', source, detail: () => UNEXPECTED_MAC_TEXT });
       return undefined;
@@ -209,12 +211,25 @@ export class Admission {
       this.#seenMacs.add(bytes);
       return opened;
     }
+    if (this.#isUnrelated(bytes)) return undefined;
     if (opened.fault === 'no grant') this.#options.onUnknownKey?.();
     else this.#options.onKeyRejected?.(bytes);
     if (opened.holder) this.#options.onRevokedKey?.(opened.holder, source);
     const detail = () => AUTHENTICATION_FAULT_TEXTS[opened.fault];
     rejections.add({ why: opened.fault, source, detail });
     return undefined;
+  }
+
+  /**
+   * Returns true if a message that has failed authentication is no sign of a fault. Members have the
+   * user's key by default, and share the default discovery address with districts and other users.
+   */
+  #isUnrelated(bytes: Uint8Array): boolean {
+    const { keyed, decode, node } = this.#options;
+    if (!keyed?.seal.isUserKey && !hasUserKeyId(bytes)) return false;
+    const decoded = decode(bytes);
+    if ('refused' in decoded) return true;
+    return !('district' in decoded.message && decoded.message.district === node.district);
   }
 
   #handleDuplicate(message: ReceivedMessage, counter: number, { host }: Origin): void {

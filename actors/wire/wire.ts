@@ -369,7 +369,10 @@ class Wire {
 
   #shouldUseDatagram(message: Message, { length }: Uint8Array): boolean {
     const fits = length <= DATAGRAM_BYTES_MAX;
-    if (message.type !== 'replica.prepare' || this.#addresses.size > LOAD_PEERS_MAX) return fits;
+    if (message.type !== 'replica.prepare') return fits;
+    // The log of a replicated actor holds a program's data, and every local user can read multicast.
+    if (this.#options.seal && this.#node.founders !== undefined) return false;
+    if (this.#addresses.size > LOAD_PEERS_MAX) return fits;
     const nowMs = this.#options.clock.now();
     const entries = nowMs < this.#load.untilMs ? this.#load.entries : 0;
     if (fits) return entries < LOAD_ENTRIES_MIN;

@@ -5,12 +5,12 @@
  * intersection refuses to start. Ports are not configured in the district file, because that file
  * describes streets, not hosts.
  */
-import { lstatSync, mkdirSync } from 'node:fs';
-import { homedir, tmpdir } from 'node:os';
+import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { digestOf } from '../../protocol/digest.ts';
 import type { Discovery } from '../../protocol/district/timing.ts';
 import { connectLocal, hasSocketFiles, type SocketAddress, toEndpoint } from './local-socket.ts';
+import { createRuntimeFolder, locateRuntimeFolder } from './private-folder.ts';
 
 /**
  * Maximum length of a socket path in bytes, without the terminating NUL of `sockaddr_un`: on every
@@ -106,23 +106,18 @@ const deriveSocketPath = (
   const { address, port } = discovery;
   const digest = digestOf([name, address, port, ...parts]);
   if (!hasSocketFiles()) return toEndpoint(join(homedir(), digest));
-  const relativePath = join(`greenwave-${process.getuid?.() ?? 'user'}`, `${digest}.sock`);
-  const path = join(tmpdir(), relativePath);
-  return Buffer.byteLength(path) <= PORTABLE_PATH_BYTES_MAX ? path : join('/tmp', relativePath);
+  const file = `${digest}.sock`;
+  const path = join(locateRuntimeFolder(), file);
+  return Buffer.byteLength(path) <= PORTABLE_PATH_BYTES_MAX
+    ? path
+    : join(locateRuntimeFolder('/tmp'), file);
 };
 
 /** Creates the directory of a default socket. Throws unless only the current user can access it. */
 export const createSocketDirectory = (path: string): void => {
   if (!hasSocketFiles()) return;
-  const folder = dirname(path);
-  mkdirSync(folder, { recursive: true, mode: 0o700 });
-  const { uid, mode } = lstatSync(folder);
-  const isOwnedByUser = process.getuid === undefined || uid === process.getuid();
-  if (!isOwnedByUser || (mode & 0o077) !== 0) {
-    throw new CabinetError(
-      `${folder} must be a directory that is owned by the current user and inaccessible to others`,
-    );
-  }
+  const problem = createRuntimeFolder(dirname(path));
+  if (problem !== undefined) throw new CabinetError(problem);
 };
 
 /** Resolves to true if a process is listening on the Unix socket at `path`. */

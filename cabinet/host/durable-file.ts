@@ -24,6 +24,7 @@ import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { changeOwner, type FileOwner, findOtherOwner } from './file-owner.ts';
+import { PRIVATE_FOLDER_MODE } from './private-folder.ts';
 
 const IS_WINDOWS = process.platform === 'win32';
 const { O_WRONLY, O_CREAT, O_TRUNC, O_NOFOLLOW = 0 } = constants;
@@ -198,12 +199,12 @@ export const syncDirectory = async (folder: string): Promise<void> => {
 };
 
 /**
- * Creates a directory and its parents. Node's recursive `mkdir` is avoided because it loops forever
- * on file systems that do not allow new directories, such as /proc.
+ * Creates a private directory and its parents without blocking. Node's recursive `mkdir` is avoided
+ * because it loops forever on file systems that do not allow new directories, such as /proc.
  */
-export const createDirectory = async (folder: string, mode?: number): Promise<void> => {
+export const createDirectory = async (folder: string): Promise<void> => {
   const create = () =>
-    mkdir(folder, { mode }).then(
+    mkdir(folder, { mode: PRIVATE_FOLDER_MODE }).then(
       () => changeOwner(folder, findOtherOwner(dirname(folder))),
       (error) => {
         if (errorCodeOf(error) !== 'EEXIST') throw error;
@@ -213,7 +214,7 @@ export const createDirectory = async (folder: string, mode?: number): Promise<vo
     await create();
   } catch (error) {
     if (errorCodeOf(error) !== 'ENOENT' || dirname(folder) === folder) throw error;
-    await createDirectory(dirname(folder), mode);
+    await createDirectory(dirname(folder));
     await create();
   }
 };

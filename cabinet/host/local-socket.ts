@@ -7,10 +7,11 @@
  * anyone may create a pipe under the name of a stopped driver, and would receive the old one.
  */
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { connect, type Socket } from 'node:net';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { connect, Socket } from 'node:net';
 import { homedir } from 'node:os';
-import { dirname, join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
+import { checkRuntimeFolder, locateRuntimeFolder, makePrivateFolder } from './private-folder.ts';
 
 const PIPE_NAME = /^[\\/]{2}[.?][\\/]pipe[\\/]/i;
 const SECRET_BYTES = 32;
@@ -49,8 +50,28 @@ const secretFileOf = (address: SocketAddress): string => {
   return join(secretFolder(), encodeURIComponent(name));
 };
 
-/** Connects to a process on this host, and presents its secret if it has one. */
+/** Returns the error for a default socket at which another user could be listening. */
+const findUntrustedError = (path: string): Error | undefined => {
+  const folder = dirname(path);
+  if (!hasSocketFiles() || basename(folder) !== basename(locateRuntimeFolder())) return undefined;
+  const createError = (code: string | undefined, message = `connect ${code} ${path}`) =>
+    Object.assign(new Error(message), { code });
+  try {
+    const problem = checkRuntimeFolder(folder);
+    return problem === undefined ? undefined : createError('ECONNREFUSED', problem);
+  } catch (error) {
+    // Another user could create a missing directory between this check and the connection.
+    return createError((error as NodeJS.ErrnoException).code);
+  }
+};
+
+/**
+ * Connects to a process on this host, and presents its secret if it has one. The connection to a
+ * default socket fails unless its directory is this user's own.
+ */
 export const connectLocal = (address: SocketAddress): Socket => {
+  const error = 'path' in address && findUntrustedError(address.path);
+  if (error) return new Socket().destroy(error);
   const socket = connect(toNetAddress(address));
   if (hasSocketFiles()) return socket;
   try {
@@ -75,7 +96,7 @@ export const issueSecret = (address: SocketAddress): SocketSecret | undefined =>
   if (hasSocketFiles()) return undefined;
   const file = secretFileOf(address);
   const secret = randomBytes(SECRET_BYTES).toString('hex');
-  mkdirSync(dirname(file), { recursive: true });
+  makePrivateFolder(dirname(file));
   writeFileSync(file, secret);
   return {
     matches: (line) => timingSafeEqual(sha256(line.trim()), sha256(secret)),

@@ -24,6 +24,7 @@ import {
 } from './address.ts';
 import { readSocketLines } from './lines.ts';
 import { connectLocal, hasSocketFiles, type SocketAddress, toNetAddress } from './local-socket.ts';
+import { PRIVATE_FOLDER_MODE } from './private-folder.ts';
 
 /** Default interval between checks that the socket file still exists. */
 const POLL_INTERVAL_MS = 2_000;
@@ -182,7 +183,7 @@ const isSocketFile = (address: SocketAddress): address is { path: string } =>
  * user could have recreated it, and would then be able to replace the socket.
  */
 const ensureSocketDirectory = async (folder: string): Promise<void> => {
-  await mkdir(folder, { recursive: true, mode: 0o700 });
+  await mkdir(folder, { recursive: true, mode: PRIVATE_FOLDER_MODE });
   const { uid } = await lstat(folder);
   if (process.getuid && uid !== process.getuid() && uid !== 0) {
     throw new CabinetError(`${folder} belongs to another user`);

@@ -118,7 +118,7 @@ export const consensusMessages = {
     from: 'the leader',
     to: 'every node, or a single node that lacks entries',
     via: 'both',
-    when: 'The leader sends this message when it appends commands, when a node is missing entries, or when the commit index advances and no new entry is available to carry the update. A message that does not fit in a datagram is sent to each node over TCP.',
+    when: 'The leader sends this message when it appends commands, when a node is missing entries, or when the commit index advances and no new entry is available to carry the update. A message that does not fit in a datagram, or that belongs to a replicated actor with a key, is sent to each node over TCP.',
     payload: Type.Object({
       term: required(count, 'Term of the leader.'),
       prevIndex: required(count, 'Index of the entry that precedes `entries`.'),

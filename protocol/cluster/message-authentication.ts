@@ -49,6 +49,18 @@ export const hasMacField = (bytes: Uint8Array): boolean => {
   return body > 0 && macPrefixBytes.every((code, k) => bytes[body + k] === code);
 };
 
+/** The key id of every user's own key, which an application's members have without a key file. */
+export const USER_KEY_ID = '00000000';
+
+/** Returns true if the bytes end with a MAC that names a user's own key. It is not verified. */
+export const hasUserKeyId = (bytes: Uint8Array): boolean => {
+  const start = bytes.length - MAC_FIELD_CHARS + MAC_PREFIX.length;
+  return (
+    hasMacField(bytes) &&
+    String.fromCharCode(...bytes.subarray(start, start + KEY_ID_CHARS)) === USER_KEY_ID
+  );
+};
+
 export const HOLDER_PREFIX = ',"holder":"';
 export const ROOT_ID_CHARS = 6;
 export const HOLDER_ID_CHARS = 12;
@@ -114,6 +126,8 @@ export interface MessageAuthenticator {
   readonly hasOperators: boolean;
   /** True if this process has the private operator key. */
   readonly isOperator: boolean;
+  /** True for the user's own key, which a member has without a key file. */
+  readonly isUserKey?: boolean;
   /**
    * Appends the MAC to a message. Throws if the message is to be signed as an operator but the
    * private operator key is missing.

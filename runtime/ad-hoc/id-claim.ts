@@ -7,12 +7,14 @@
  * that its cluster needs. If no node of that cluster runs any more, the store is deleted, so that
  * today's first node does not wait for yesterday's majority.
  */
+
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
+import { makePrivateFolder } from '../../cabinet/host/private-folder.ts';
 import { createClusterName } from '../../protocol/cluster/cluster-name.ts';
 import { OperatorError } from '../files/operator-error.ts';
-import { checkWritableFolder, makeFolder } from '../files/system-errors.ts';
+import { prepareStateFolder } from '../files/state-folder.ts';
 import { readExistingStore } from '../store/existing-store.ts';
 import { hasStore } from '../store/store-files.ts';
 import { openLevelStore } from '../store/store-opening.ts';
@@ -100,11 +102,11 @@ export const claimId = async (
   ids: readonly string[] = AD_HOC_IDS,
   ownId?: string,
 ): Promise<IdClaim> => {
-  const problem = checkWritableFolder(folder);
+  const problem = prepareStateFolder(folder);
   if (problem !== undefined) {
     throw new OperatorError(`${problem}; set XDG_STATE_HOME to a writable directory`);
   }
-  makeFolder(lockOf(folder));
+  makePrivateFolder(lockOf(folder));
   const turn = await waitForTurn(folder);
   try {
     // A node on this host counts even if it was too busy to respond.

@@ -178,6 +178,8 @@ export const startMember = async (
     ...system,
     district: toDistrict(options),
     isObserver,
+    // An observer follows its district's keys, and a simulated member has no sockets.
+    isPrivate: !isObserver && !system.createNode,
     keyAdvice: isObserver ? undefined : KEY_ADVICE,
     warn: (message) => onError(message),
     ended: ({ reason }) => fail(reason),

@@ -4,15 +4,28 @@
  * directory survives a reboot. Districts with different discovery addresses get different
  * directories.
  */
+
 import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { makePrivateFolder } from '../../cabinet/host/private-folder.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
+import { checkWritableFolder, formatWriteError } from './system-errors.ts';
 
 export const stateFolder = (): string => {
   const { XDG_STATE_HOME: state } = process.env;
   const home = state !== undefined && state !== '' ? state : join(homedir(), '.local', 'state');
   return join(home, 'greenwave');
+};
+
+/** Makes a private directory for state. Returns an error message if it cannot be written. */
+export const prepareStateFolder = (folder: string): string | undefined => {
+  try {
+    makePrivateFolder(folder);
+  } catch (error) {
+    return formatWriteError(folder, error);
+  }
+  return checkWritableFolder(folder);
 };
 
 export const latchFolder = ({ name, discovery }: District): string =>

@@ -22,10 +22,11 @@ export const createCabinetMonitoring = (
   options: RunNodeOptions,
   intersection: string,
 ) => {
-  const { district, id, peers, journal, inspect: url, clock = realClock } = options;
+  const { district, id, peers, journal, inspect: url, insecure, clock = realClock } = options;
   const identity = { district: district.name, node: id };
   const name = `${district.name}/${id}`;
-  const stream = url === undefined ? undefined : new InspectorStream({ url, name, report });
+  const stream =
+    url === undefined ? undefined : new InspectorStream({ url, name, insecure, report });
   const feed = new LiveFeed({ ...identity, intersection, clock, wall: Date.now });
   const missing = new MissingNodes({ id, district, interface: address, peers, clock, report });
   const collector = new NodeStatusCollector();

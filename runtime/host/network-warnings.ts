@@ -22,7 +22,8 @@ export const createNetworkWarnings = (warn: (message: string) => void) => {
     reported.add(cause);
     warn(
       `ignored a message from ${event.peer}: ${event.reason}; ` +
-        'if the sender belongs to this cluster, check the key files of both',
+        'if the sender belongs to this cluster, give both the same key file, or run both as one ' +
+        'user with the same state directory and the same `insecure`',
     );
   };
   return { wrap, record };

@@ -17,7 +17,14 @@ import type { Transport } from '../../transport/transport.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { type OpenStore, runIncarnations } from '../incarnations.ts';
 import type { Keyring } from '../keys/authentication/keyring.ts';
-import { INSECURE_WARNING, isInsecure, type KeyOptions, loadKeyring } from '../keys/keyring.ts';
+import {
+  INSECURE_WARNING,
+  isInsecure,
+  isTrial,
+  type KeyOptions,
+  loadKeyring,
+} from '../keys/keyring.ts';
+import { loadUserKeys, type UserKeys } from '../keys/user-keys.ts';
 import { assertSeeds } from '../network-options.ts';
 import { type KnownPeers, openKnownPeers } from '../store/known-peers.ts';
 import { findPinnedRecordsFault } from '../store/operator-key-pin.ts';
@@ -48,6 +55,8 @@ export interface HostOptions
   readonly warn: (message: string) => void;
   /** Tells the user how to get a key, if one is required. Defaults to the advice for a district. */
   readonly keyAdvice?: string | undefined;
+  /** If true, the node has the user's own keys unless it has `keyFile` or `insecure`. */
+  readonly isPrivate?: boolean;
 }
 
 /** What a node has before its first incarnation starts. */
@@ -56,6 +65,7 @@ export interface Host {
   /** The address of the network interface. */
   readonly address: string;
   readonly keyring: Keyring | undefined;
+  readonly userKeys: UserKeys | undefined;
   readonly reporter: NodeReporter;
   readonly stores: ReturnType<typeof createNodeStores>;
   readonly firstStore: Store;
@@ -108,6 +118,7 @@ export const openHost = async (options: HostOptions): Promise<Host> => {
   const reporter = new NodeReporter(options.warn);
   const keyring = loadKeyring(district.name, address, options, options.keyAdvice);
   if (keyring) adoptKeys(keyring, options, reporter);
+  const userKeys = options.isPrivate && isTrial(options) ? loadUserKeys() : undefined;
   const stores = createNodeStores({ data, keyring, clock, reporter, openStore: options.openStore });
   const firstStore = await stores.open();
   const knownPeers =
@@ -115,7 +126,7 @@ export const openHost = async (options: HostOptions): Promise<Host> => {
       ? await openKnownPeers(data, peers, reporter.report)
       : undefined;
   if (isInsecure(address, options)) reporter.report(INSECURE_WARNING);
-  return { options, address, keyring, reporter, stores, firstStore, knownPeers };
+  return { options, address, keyring, userKeys, reporter, stores, firstStore, knownPeers };
 };
 
 /** Runs the incarnations of a node until it is stopped. If this throws, the store is closed. */
@@ -154,7 +165,7 @@ export const startNode = async (host: Host, parts: NodeParts): Promise<RunningNo
 };
 
 const createNodeFactory = (host: Host, parts: NodeParts): NodeFactory => {
-  const { options, keyring, reporter, knownPeers } = host;
+  const { options, keyring, userKeys, reporter, knownPeers } = host;
   const { id, district, data, clock = realClock, ended } = options;
   const warnings = createNetworkWarnings(reporter.report);
   return (store, restart) => {
@@ -166,7 +177,7 @@ const createNodeFactory = (host: Host, parts: NodeParts): NodeFactory => {
       store,
       clock,
       transport: own.journal ? transport : warnings.wrap(transport),
-      seal: keyring,
+      seal: keyring ?? userKeys?.seal,
       isObserver: options.isObserver === true,
       suspension: (onSuspended) =>
         watchSuspension(realClock, hostUptimeMs, onSuspended, parts.lateness),
@@ -189,10 +200,10 @@ const createNodeFactory = (host: Host, parts: NodeParts): NodeFactory => {
   };
 };
 
-const createTransport = ({ options, address, keyring, knownPeers }: Host): Transport =>
+const createTransport = ({ options, address, keyring, userKeys, knownPeers }: Host): Transport =>
   udpTcp({
     discovery: options.district.discovery,
-    keys: keyring,
+    keys: keyring ?? userKeys?.links,
     peers: knownPeers?.seeds() ?? options.peers,
     interface: address,
     ...(options.ttl !== undefined && { ttl: options.ttl }),

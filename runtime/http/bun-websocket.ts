@@ -15,8 +15,8 @@ import { LINGER_MS, type SendingOptions } from './sending-websocket.ts';
 const WORKER_SOURCE = `
   const { parentPort } = require('node:worker_threads');
   let socket;
-  const connect = ({ url, unconfirmed }) => {
-    socket = new WebSocket(url);
+  const connect = ({ url, headers, unconfirmed }) => {
+    socket = new WebSocket(url, { headers });
     socket.addEventListener('message', ({ data }) => parentPort.postMessage(data), { once: true });
     socket.addEventListener('pong', ({ data }) => Atomics.sub(unconfirmed, 0, Number(data)));
     socket.addEventListener('close', () => parentPort.postMessage(null));
@@ -38,7 +38,7 @@ export class BunWebSocket {
   /** The number of characters that the server has not confirmed. */
   readonly #unconfirmed = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
 
-  constructor(url: URL, { greeting, onOpen, onClose }: SendingOptions) {
+  constructor(url: URL, { headers, accepts, onOpen, onClose }: SendingOptions) {
     const worker = workers.get(url.href) ?? new Worker(WORKER_SOURCE, { eval: true });
     workers.set(url.href, worker);
     this.#worker = worker;
@@ -51,7 +51,7 @@ export class BunWebSocket {
     };
     const onMessage = (data: unknown) => {
       clearTimeout(linger);
-      if (data === greeting) {
+      if (typeof data === 'string' && accepts(data)) {
         process.on('exit', onExit);
         onOpen();
       } else if (data === null) {
@@ -61,7 +61,7 @@ export class BunWebSocket {
       } else worker.postMessage(null);
     };
     worker.on('message', onMessage).unref();
-    worker.postMessage({ url: url.href, unconfirmed: this.#unconfirmed });
+    worker.postMessage({ url: url.href, headers, unconfirmed: this.#unconfirmed });
   }
 
   get bufferedAmount(): number {

@@ -18,8 +18,9 @@ const POLL_INTERVAL_MS = 50;
 const WINDOW_BYTES = 256 * 1024;
 
 export interface SendingOptions {
-  /** The server's first message. `onOpen` follows it, and any other closes the connection. */
-  readonly greeting: string;
+  readonly headers: Readonly<Record<string, string>>;
+  /** Checks the server's first message. If it passes, `onOpen` follows. Otherwise `onClose` does. */
+  accepts(greeting: string): boolean;
   onOpen(): void;
   onClose(): void;
 }
@@ -37,15 +38,15 @@ export class SendingWebSocket {
   #pollsLeft = 0;
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(url: URL, { greeting, onOpen, onClose }: SendingOptions) {
+  constructor(url: URL, { headers, accepts, onOpen, onClose }: SendingOptions) {
     const host = url.hostname.replace(/^\[|\]$/g, '');
     this.#socket = connect({ host, port: Number(url.port || 80) }).unref();
     const createConnection = () => this.#socket;
     // A process that crashes sends as much as the kernel takes.
     const onExit = () => this.#flush(Number.POSITIVE_INFINITY);
-    this.#webSocket = new WebSocket(url, { createConnection, perMessageDeflate: false })
+    this.#webSocket = new WebSocket(url, { createConnection, headers, perMessageDeflate: false })
       .once('message', (data) => {
-        if (String(data) !== greeting) return this.#webSocket.terminate();
+        if (!accepts(String(data))) return this.#webSocket.terminate();
         this.#isOpen = true;
         process.on('exit', onExit);
         onOpen();

@@ -54,8 +54,6 @@ export interface FileSnapshot {
 
 /** Maximum number of crash reports in a directory. The oldest reports are deleted first. */
 export const REPORTS_MAX = 20;
-/** The mode of the crash report directory: accessible to its owner only. */
-export const REPORTS_MODE = 0o700;
 
 let mainQueue: Promise<unknown> = Promise.resolve();
 let appendQueue: Promise<unknown> = Promise.resolve();
@@ -112,7 +110,7 @@ const readAll = async (folder: string, suffix: string): Promise<string[]> => {
 };
 
 const storeReport = async (folder: string, name: string, text: string): Promise<string> => {
-  await createDirectory(folder, REPORTS_MODE);
+  await createDirectory(folder);
   // Report names begin with a timestamp, so they sort by age.
   const reports = (await readdir(folder)).filter((entry) => /^crash-[0-9TZ-]+\.json$/.test(entry));
   for (const entry of reports.sort().slice(0, 1 - REPORTS_MAX)) {

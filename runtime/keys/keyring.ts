@@ -24,8 +24,8 @@ export interface KeyOptions {
   /** The path of the district's key file, or `-` to read it from standard input. */
   readonly keyFile?: string;
   /**
-   * Allows running without a key at real lamps, or on a non-loopback interface. Cannot be combined
-   * with `keyFile`.
+   * Allows running without a key at real lamps, or on a non-loopback interface, and opens an
+   * application's cluster to all users of the host. Cannot be combined with `keyFile`.
    */
   readonly insecure?: true;
 }
@@ -65,7 +65,8 @@ export const isInsecure = (address: string, { keyFile }: KeyOptions): boolean =>
 
 /**
  * Returns true for a node that has neither a key nor the consent to do without one. Every local user
- * can command such a node, so it controls no real signals, and does not share their default store.
+ * can command such a node of a district, so it controls no real signals, and does not share their
+ * default store.
  */
 export const isTrial = ({ keyFile, insecure }: KeyOptions): boolean =>
   keyFile === undefined && !insecure;

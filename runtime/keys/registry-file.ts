@@ -6,14 +6,16 @@
  * A node or gateway with a shared key file also stores there the private key that it generates for
  * the migration.
  */
+
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { createPrivateFileSync, replaceFile } from '../../cabinet/host/durable-file.ts';
 import { findOtherOwner } from '../../cabinet/host/file-owner.ts';
+import { makePrivateFolder } from '../../cabinet/host/private-folder.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import { OperatorError, UnavailableError } from '../files/operator-error.ts';
 import { stateFolder } from '../files/state-folder.ts';
-import { describeCause, formatWriteError, makeFolder } from '../files/system-errors.ts';
+import { describeCause, formatWriteError } from '../files/system-errors.ts';
 import { readAtStartUp } from '../io/disk.ts';
 import type { Keyring } from './authentication/keyring.ts';
 import { newKeyPair, toKeyPair } from './holders/key-pair.ts';
@@ -129,7 +131,7 @@ class RecordFolder implements RecordStorage {
     if (file === undefined) return;
     try {
       const pair = newKeyPair();
-      makeFolder(dirname(file));
+      makePrivateFolder(dirname(file));
       if (readText(file) === '') rmSync(file);
       const owner = findOtherOwner(dirname(file));
       createPrivateFileSync({ file, text: `${pair.private}\n`, owner });

@@ -1,7 +1,6 @@
 /** Follows the live feeds of the nodes on this host, as they start and stop. */
 import type { Socket } from 'node:net';
 import type { FeedRecord } from '../../actors/observability/live-feed.ts';
-import { createSocketDirectory } from '../../cabinet/host/address.ts';
 import { readSocketLines } from '../../cabinet/host/lines.ts';
 import { connectLocal } from '../../cabinet/host/local-socket.ts';
 import type { FeedGreeting } from './feed-server.ts';
@@ -22,16 +21,6 @@ export interface FeedClientOptions {
   readonly onOpen: (greeting: FeedGreeting, path: string) => FeedListener | undefined;
 }
 
-/** Another user could serve a false feed from a directory that is not private. */
-const isPrivate = (path: string): boolean => {
-  try {
-    createSocketDirectory(path);
-    return true;
-  } catch {
-    return false;
-  }
-};
-
 const parseLine = (text: string): FeedGreeting | FeedRecord | undefined => {
   try {
     return JSON.parse(text) ?? undefined;
@@ -40,12 +29,10 @@ const parseLine = (text: string): FeedGreeting | FeedRecord | undefined => {
   }
 };
 
-/** Connects to a feed. Returns undefined if its directory is not private. */
 export const openFeed = (
   path: string,
   onRecord: (record: FeedGreeting | FeedRecord) => void,
-): Socket | undefined => {
-  if (!isPrivate(path)) return undefined;
+): Socket => {
   const socket = connectLocal({ path });
   const onLine = (text: string) => {
     const record = parseLine(text);
@@ -69,9 +56,8 @@ export const followFeeds = ({ listPaths, onOpen }: FeedClientOptions): { close()
       listener = onOpen(record, path);
       if (listener) return;
       ignored.add(path);
-      socket?.destroy();
+      socket.destroy();
     });
-    if (!socket) return;
     sockets.set(path, socket);
     socket.on('close', () => {
       sockets.delete(path);

@@ -34,7 +34,7 @@ export const readMachines = (
       // In a batch, the journal lines follow the snapshots.
       if (record.kind === 'journal') {
         resolve(machines);
-        socket?.destroy();
+        socket.destroy();
       } else if (record.kind === 'inspection') {
         const known = machines.get(record.machine);
         const { snapshot, definition = known?.definition }: InspectionMessage = record.message;
@@ -42,7 +42,6 @@ export const readMachines = (
           machines.set(record.machine, { definition, context: snapshot.context });
       }
     });
-    if (!socket) return reject(unavailable);
     const timer = setTimeout(() => {
       reject(new Error('the node does not respond'));
       socket.destroy();

@@ -14,6 +14,7 @@ import {
   AUTHENTICATION_FAULT_TEXTS,
   type AuthenticationFault,
   hasProof,
+  hasUserKeyId,
   UNEXPECTED_MAC_TEXT,
 } from '../../protocol/cluster/message-authentication.ts';
 import type { Message } from '../../protocol/cluster/messages.ts';
@@ -106,7 +107,8 @@ export class StatusListener implements Handlers {
   }
 
   heard(bytes: Uint8Array, origin: Origin): void {
-    if (this.#introducer?.receive(bytes)) return;
+    // The members of an application may share the district's discovery address.
+    if (hasUserKeyId(bytes) || this.#introducer?.receive(bytes)) return;
     const fault = this.#checkAuthentication(bytes);
     if (fault === 'no grant') {
       this.#introducer?.introduce({ isAsking: true });

@@ -43,7 +43,7 @@ export const moveCorruptStore = async (directory: string): Promise<string> => {
   const folder = resolve(directory);
   const draft = join(folder, BACKUP_DRAFT);
   await markStore(folder);
-  await createDirectory(draft, 0o700);
+  await createDirectory(draft);
   await syncDirectory(folder);
   for (const name of (await readdir(folder)).filter(isStoreFile))
     await rename(join(folder, name), join(draft, name));

@@ -48,7 +48,7 @@ export const keepFiles = async (directory: string, name: string): Promise<void> 
   const draft = join(directory, DRAFT);
   await remove(draft);
   try {
-    await createDirectory(draft, 0o700);
+    await createDirectory(draft);
     for (const file of (await readdir(directory)).filter(isLevelFile))
       await linkOrCopy(join(directory, file), join(draft, file));
     await syncDirectory(draft);

@@ -14,7 +14,7 @@
  */
 import { statfs } from 'node:fs/promises';
 import { emptyStoredState, type Store, volatileStore } from '../../actors/io/storage.ts';
-import { createDirectory } from '../../cabinet/host/durable-file.ts';
+import { isPrivateFolder, makePrivateFolder } from '../../cabinet/host/private-folder.ts';
 import { hasLog, type StoredLoss } from '../../machines/district/description/startup-status.ts';
 import type { Stored } from '../../machines/stored-state.ts';
 import { OperatorError } from '../files/operator-error.ts';
@@ -79,10 +79,14 @@ export const openLevelStore = async (
   const release = place.lock.hold();
   let found: Inspection | undefined;
   try {
-    await ensureDirectory(directory);
+    ensureDirectory(directory);
     found = await inspectStore(place.lock);
     if ((await measureFreeBytes(directory)) < SPARE_BYTES) throw new Error('the disk is full');
-    return await openInspected(place, found, known);
+    const isPrivate = isPrivateFolder(directory);
+    const store = await openInspected(place, found, known);
+    if (!isPrivate)
+      report(`other users can enter the store ${directory}; use a directory that this user owns`);
+    return store;
   } catch (error) {
     if (error instanceof OperatorError) throw error;
     return createSubstitute(place, found, { reason: describeStoreError(error), known });
@@ -92,10 +96,13 @@ export const openLevelStore = async (
 };
 
 /** A directory that exists may be readable although `mkdir` fails. */
-const ensureDirectory = (directory: string): Promise<void> =>
-  createDirectory(directory).catch((error: unknown) => {
+const ensureDirectory = (directory: string): void => {
+  try {
+    makePrivateFolder(directory);
+  } catch (error) {
     if (isAbsent(directory)) throw error;
-  });
+  }
+};
 
 const openInspected = async (
   place: Directory,
@@ -228,7 +235,7 @@ const reopen = async (
 ): Promise<DirectoryStore | keyof typeof WAITS | undefined> => {
   const { lock } = place;
   const { directory } = lock;
-  if (mayBeNew) await ensureDirectory(directory);
+  if (mayBeNew) ensureDirectory(directory);
   // What looks empty may be a mount point whose disk is missing.
   else if (isAbsent(directory) || !(await mayHoldStore(directory))) return 'missing';
   await lock.acquire();

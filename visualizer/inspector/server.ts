@@ -22,7 +22,12 @@ import {
   requestTimeouts,
   sendRejection,
 } from '../../runtime/http/local-http.ts';
-import { checkReader, generateReaderToken } from '../../runtime/http/local-user.ts';
+import {
+  CHALLENGE_HEADER,
+  checkReader,
+  generateReaderToken,
+  proveUser,
+} from '../../runtime/http/local-user.ts';
 import { INSPECTOR_HEADER, NODE_HEADER } from '../../runtime/inspector-client.ts';
 import { CLIENT_PATH, GREETING, HEARTBEAT } from '../../xstate-tools/inspector-client/messages.ts';
 import { STATELY_PATH } from '../model/inspector-paths.ts';
@@ -119,7 +124,9 @@ export class InspectorServer {
       clientTracking: false,
       maxPayload: this.#acceptsApplications ? APPLICATION_PAYLOAD_BYTES_MAX : PAYLOAD_BYTES_MAX,
     });
-    this.#webSockets.on('headers', (headers) => headers.push(`${INSPECTOR_HEADER}: 1`));
+    this.#webSockets.on('headers', (headers, request) =>
+      headers.push(`${INSPECTOR_HEADER}: ${answerChallenge(request) ?? 1}`),
+    );
     const { bytesMax } = options;
     this.#replaysHistory = bytesMax !== undefined;
     this.#history =
@@ -224,7 +231,7 @@ export class InspectorServer {
     this.#webSockets.handleUpgrade(request, socket, head, (client) => {
       this.#monitor(client);
       client.once('message', (data) => this.#refuseUnsupported(client, data));
-      if (isClient) client.send(GREETING);
+      if (isClient) client.send(`${GREETING}${answerChallenge(request) ?? ''}`);
       if (isViewer) this.#acceptViewer(client);
       else if (node === undefined) this.#acceptApplication(client);
       else this.#acceptSender(client, node, (bytes) => bytes);
@@ -419,6 +426,14 @@ export const checkRequestOrigin = ({ headers }: IncomingMessage): string | undef
     return `origin not allowed: ${origin.slice(0, 100)}`;
   }
   return undefined;
+};
+
+/** Returns the proof of this user for a sender that has asked for it. */
+const answerChallenge = ({ headers, socket }: IncomingMessage): string | undefined => {
+  const nonce = headers[CHALLENGE_HEADER];
+  return typeof nonce === 'string'
+    ? proveUser(`${socket.localAddress}:${socket.localPort}`, nonce)
+    : undefined;
 };
 
 /** True if another site has opened the page, which is not the user's consent to anything. */

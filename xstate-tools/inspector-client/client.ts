@@ -27,6 +27,8 @@ export interface InspectorOptions {
    * error, and to all actors that are sent to the same `url`.
    */
   readonly redact?: readonly string[] | undefined;
+  /** Also sends to an inspector on this host that another user runs. A browser always does. */
+  readonly insecure?: boolean | undefined;
 }
 
 /** A value for the `inspect` option of `createActor`. */

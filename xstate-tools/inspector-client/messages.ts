@@ -11,6 +11,7 @@ export const CLIENT_PATH = '/client';
 /**
  * The inspector's first and only message to this client, which sends nothing before it. A
  * subprotocol would not identify the inspector, because many servers accept whichever is offered.
+ * If the client has sent a nonce, the proof of the inspector's user follows in the same message.
  */
 export const GREETING = '{"type":"greenwave.inspector"}';
 /** Shows that a program without events still runs. The inspector does not relay it. */

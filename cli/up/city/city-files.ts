@@ -3,11 +3,13 @@
  * configuration of the NATS servers, as `greenwave city-config` would. All servers share this host,
  * so each gets its own port and store.
  */
+
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
+import { makePrivateFolder } from '../../../cabinet/host/private-folder.ts';
 import { CENTRE, listMembers, OPERATOR } from '../../../gateways/city/setup/city-members.ts';
 import { buildHubConfig, buildLeafConfig } from '../../../gateways/city/setup/server-config.ts';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
@@ -66,7 +68,7 @@ export const writeCityFiles = async (
   };
   const planServer = (id: string, clientPort: number) => {
     const storeDir = join(folder, 'nats', id);
-    mkdirSync(storeDir, { recursive: true });
+    makePrivateFolder(storeDir);
     return { members, hub: LOOPBACK, listen: LOOPBACK, port: clientPort, leafPort, storeDir };
   };
   return {

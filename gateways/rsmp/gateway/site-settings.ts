@@ -7,8 +7,7 @@ import { numbersOf } from '../../../protocol/district/numbers.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { readInputFile } from '../../../runtime/files/file-content.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
-import { latchFolder } from '../../../runtime/files/state-folder.ts';
-import { checkWritableFolder } from '../../../runtime/files/system-errors.ts';
+import { latchFolder, prepareStateFolder } from '../../../runtime/files/state-folder.ts';
 import { commands } from '../exchange-list/commands.ts';
 import { statuses } from '../exchange-list/statuses.ts';
 import {
@@ -142,7 +141,7 @@ export const resolveSiteSettings = (
   const isUnencrypted = allowed.size > 0 && !tls;
   if (isUnencrypted) onUnencrypted();
   const state = options.state ?? locateDefaultState(district, supervisor);
-  const folderError = checkWritableFolder(state, 0o700);
+  const folderError = prepareStateFolder(state);
   if (folderError !== undefined) throw new OperatorError(folderError);
   return {
     district,

@@ -6,6 +6,7 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { PRIVATE_FOLDER_MODE } from '../../../cabinet/host/private-folder.ts';
 import { type Holder, type KeyGrant, SHARED_KEY } from '../../../protocol/cluster/key-records.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import { OperatorError } from '../../files/operator-error.ts';
@@ -26,8 +27,6 @@ export interface IssuedKey {
   /** False if the file already held this key. */
   readonly isNew: boolean;
 }
-
-const PRIVATE_FOLDER_MODE = 0o700;
 
 export const keyFileOf = (folder: string, name: string): string => join(folder, `${name}.key`);
 

@@ -45,6 +45,8 @@ export const SECRET_BYTES = 32;
 export interface DistrictSecret {
   readonly secret: Uint8Array;
   readonly isSealing: boolean;
+  /** The id by which messages name the secret. By default, it is derived from the secret. */
+  readonly id?: string;
 }
 
 /** The contents of a key file. */
@@ -320,8 +322,8 @@ export class SharedKeyring implements KeyScheme {
   }
 
   #derive({ district }: KeySet): [Key, ReadonlyMap<string, Key>] {
-    const keys = district.map(({ secret }) => ({
-      id: deriveKeyId(secret),
+    const keys = district.map(({ secret, id = deriveKeyId(secret) }) => ({
+      id,
       mac: createSecretKey(deriveKey(secret, `mac ${this.#district}`, SECRET_BYTES)),
       psk: deriveKey(secret, `psk ${this.#district}`, SECRET_BYTES),
     }));
