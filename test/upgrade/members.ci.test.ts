@@ -30,7 +30,15 @@ const createCluster = (hasData: boolean) => {
       joinCluster === current.joinCluster && warnings.push(message);
     running.set(
       id,
-      await joinCluster({ cluster: 'upgrade', id, discovery, onEvent, onError, ...data }),
+      await joinCluster({
+        cluster: 'upgrade',
+        id,
+        discovery,
+        insecure: true,
+        onEvent,
+        onError,
+        ...data,
+      }),
     );
   };
   const stop = async (id: string) => {
@@ -62,7 +70,7 @@ const createCluster = (hasData: boolean) => {
 };
 
 test.skipIf(!hasPreviousRelease()).each([false, true])(
-  'members keep their cluster and a leader through a rolling upgrade (with data: %s)',
+  'members with `insecure` keep their cluster and a leader through a rolling upgrade (with data: %s)',
   async (hasData) => {
     const { clusters, warnings, start, stop, findLeader, expectComplete } = createCluster(hasData);
     const previous: Build = createRequire(import.meta.url)(locatePrevious('dist/cluster.js'));
