@@ -11,7 +11,11 @@ import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { makePrivateFolder } from '../../../cabinet/host/private-folder.ts';
 import { CENTRE, listMembers, OPERATOR } from '../../../gateways/city/setup/city-members.ts';
-import { buildHubConfig, buildLeafConfig } from '../../../gateways/city/setup/server-config.ts';
+import {
+  buildGatewayLogin,
+  buildHubConfig,
+  buildLeafConfig,
+} from '../../../gateways/city/setup/server-config.ts';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
 
 export const LOOPBACK = '127.0.0.1';
@@ -28,6 +32,7 @@ export interface CityDistrict {
   /** The parent directory of the nodes' stores. */
   readonly data: string;
   readonly leaf: ServerFiles;
+  readonly gatewayCreds: string;
 }
 
 export interface CityFiles {
@@ -89,6 +94,7 @@ export const writeCityFiles = async (
         file: write(`${id}.json`, JSON.stringify({ ...districts[k], discovery }, null, 2)),
         data: join(folder, 'data', id),
         leaf: { config: write(`${id}.conf`, config), url: `nats://${LOOPBACK}:${clientPort}` },
+        gatewayCreds: write(`${id}.gateway.creds`, buildGatewayLogin(member, passwordOf)),
       };
     }),
   };

@@ -126,10 +126,13 @@ const centreArguments = ({ hub, centreCreds, districts }: CityFiles, { pagePort 
   ...(pagePort === undefined ? [] : ['--page-port', `${pagePort}`]),
 ];
 
-const gatewayArguments = ({ file, leaf }: CityDistrict, corridor: string | undefined) => [
+const gatewayArguments = (
+  { file, leaf, gatewayCreds }: CityDistrict,
+  corridor: string | undefined,
+) => [
   'city',
   file,
-  ...['--nats', leaf.url, '--interface', LOOPBACK],
+  ...['--nats', leaf.url, '--nats-creds', gatewayCreds, '--interface', LOOPBACK],
   ...KEEP,
   '--unsigned-orders',
   // All gateways read the same clock, so there is no error between them.

@@ -12,6 +12,7 @@ import { CENTRE, OPERATOR } from './city-members.ts';
 import {
   buildCentreEnvironment,
   buildGatewayEnvironment,
+  buildGatewayLogin,
   buildHubConfig,
   buildLeafConfig,
   type CityPlan,
@@ -60,6 +61,7 @@ export const writeCityConfig = (
     ...plan.members.flatMap((member): [string, string][] => [
       [`districts/${member.id}/nats-server.conf`, buildLeafConfig(plan, member, passwordOf)],
       [`districts/${member.id}/city.env`, buildGatewayEnvironment(plan, member)],
+      [`districts/${member.id}/city.creds`, buildGatewayLogin(member, passwordOf)],
     ]),
   ];
   // A stored password may have comments, so its file is left as it is.

@@ -2,12 +2,15 @@
  * Builds the configuration files of a city: for the hub and each leaf server, and for the systemd
  * units of the control centre and the gateways. Pure functions; `config-folder.ts` writes the files.
  */
+import { createHash } from 'node:crypto';
 import { isIP } from 'node:net';
 import { subjectsOf, toSubjectToken } from '../subjects.ts';
 import { CENTRE, type Member, OPERATOR } from './city-members.ts';
 
-/** Where the systemd units expect the control centre's credentials. */
+/** Where the systemd units expect the credentials of the control centre and of a gateway. */
 const CENTRE_CREDS = '/etc/greenwave/centre.creds';
+const GATEWAY_CREDS = '/etc/greenwave/city.creds';
+const GATEWAY = 'gateway';
 const HEADER = '# Written by greenwave city-config. Run it again instead of editing this file.';
 /** With this interval a dead link is detected within 30 s. The default takes minutes. */
 const PING_INTERVAL = 'ping_interval: "10s"';
@@ -110,6 +113,14 @@ export const buildHubConfig = (plan: CityPlan, passwordOf: Passwords): string =>
   );
 };
 
+/** It differs from the district's password, which any process on the leaf's port could collect. */
+const deriveGatewayPassword = (districtPassword: string): string =>
+  createHash('sha256').update(`${GATEWAY} ${districtPassword}`).digest('hex');
+
+/** The login at a district's leaf server, which keeps the other users of its host out. */
+export const buildGatewayLogin = ({ id }: Member, passwordOf: Passwords): string =>
+  `${GATEWAY}:${deriveGatewayPassword(passwordOf(id))}\n`;
+
 export const buildLeafConfig = (plan: CityPlan, { id }: Member, passwordOf: Passwords): string => {
   const { hub, port, leafPort, storeDir, tls } = plan;
   const login = `${id}:${encodeURIComponent(passwordOf(id))}`;
@@ -119,6 +130,7 @@ export const buildLeafConfig = (plan: CityPlan, { id }: Member, passwordOf: Pass
   return joinLines(
     `server_name: ${quote(id)}`,
     `listen: ${quote(joinHostPort('127.0.0.1', port))}`,
+    `authorization { user: ${quote(GATEWAY)}, password: ${quote(deriveGatewayPassword(passwordOf(id)))} }`,
     `jetstream { domain: ${quote(id)}, store_dir: ${quote(storeDir)} }`,
     'leafnodes { remotes: [{',
     `  url: ${quote(url)}`,
@@ -165,6 +177,8 @@ export const buildGatewayEnvironment = ({ port }: CityPlan, { corridor }: Member
     formatArguments('CITY', [
       '--nats',
       `nats://${joinHostPort('127.0.0.1', port)}`,
+      '--nats-creds',
+      GATEWAY_CREDS,
       ...(corridor === undefined ? [] : ['--corridor', corridor]),
     ]),
   );

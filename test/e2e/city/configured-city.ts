@@ -56,7 +56,8 @@ export class ConfiguredCity {
   /** The connection options for a server. On the hub, they log in as the given user. */
   optionsFor(host: Host, user = 'centre'): NatsOptions {
     const nats = `nats://127.0.0.1:${this.#ports[host]}`;
-    if (host === 'leaf') return { nats };
+    if (host === 'leaf')
+      return { nats, natsCreds: join(this.folder, 'districts/north/city.creds') };
     const natsCreds = join(this.folder, 'passwords', `${user}.creds`);
     return { nats, natsCreds, ...(this.#tlsCa !== undefined && { natsCa: this.#tlsCa }) };
   }

@@ -73,6 +73,12 @@ describe.skipIf(!hasNats(description) || !hasOpenssl(description))('a hub with T
     expect(error).not.toContain('secret');
   });
 
+  test("a leaf server refuses a client without the gateway's password", async () => {
+    await expect(tryConnecting({ nats: city.optionsFor('leaf').nats })).rejects.toThrow(
+      /--nats-creds/,
+    );
+  });
+
   test('a client that demands TLS refuses a server without it', async () => {
     const options = { ...city.optionsFor('leaf'), natsCa: cert };
     await expect(tryConnecting(options)).rejects.toThrow(/does not offer TLS/);

@@ -38,6 +38,7 @@ test.skipIf(!hasNats('the units of a city'))(
     const district = crossroads(1, discoveryPort(25), 'north');
     const run = await startDistrict(sandbox, district, () => ['--key-file', keyFile]);
     copyFileSync(join(city.folder, 'centre/centre.creds'), sandbox.path('centre.creds'));
+    copyFileSync(join(city.folder, 'districts/north/city.creds'), sandbox.path('city.creds'));
     const paths = {
       '/etc/greenwave/town.json': run.file,
       '/etc/greenwave': sandbox.folder,
