@@ -233,7 +233,7 @@ export const openCopyFolder = async ({ folder: wiring, files = [] }: RealLamps['
   const folder = resolve(wiring, COPY_FOLDER);
   let isDurable: boolean;
   try {
-    await createDirectory(folder, 0o700);
+    await createDirectory(folder);
     await access(folder, constants.W_OK);
     const devices = await Promise.all([folder, ...files].map(async (one) => (await stat(one)).dev));
     isDurable =

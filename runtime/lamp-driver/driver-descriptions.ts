@@ -15,7 +15,7 @@ import { type Intersection, intersectionSchema } from '../../protocol/district/d
 import { findHazards, stopsSignals } from '../../protocol/district/hazards.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
-import { checkWritableFolder } from '../files/system-errors.ts';
+import { prepareStateFolder } from '../files/state-folder.ts';
 import { readAtStartUp, submitWithTimeout } from '../io/disk.ts';
 
 export interface DescriptionOptions {
@@ -41,7 +41,7 @@ export const START_EXTENSION = '.start';
 export const locateDescriptions = (latchFolder: string): string => {
   const beside = resolve(latchFolder) + DESCRIPTIONS_SUFFIX;
   const isUsable = existsSync(beside) || !isOnOtherDeviceThanParent(resolve(latchFolder));
-  return isUsable && checkWritableFolder(beside) === undefined ? beside : latchFolder;
+  return isUsable && prepareStateFolder(beside) === undefined ? beside : latchFolder;
 };
 
 const isOnOtherDeviceThanParent = (folder: string): boolean =>

@@ -17,8 +17,7 @@ import type { LampsShowing } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../files/operator-error.ts';
-import { latchFolder } from '../files/state-folder.ts';
-import { checkWritableFolder } from '../files/system-errors.ts';
+import { latchFolder, prepareStateFolder } from '../files/state-folder.ts';
 import { waitForDiskIdle } from '../io/disk.ts';
 import { openIo } from '../io/io-process.ts';
 import { disableSignalDefaults } from '../io/stop-signals.ts';
@@ -268,7 +267,7 @@ const openAll = async (
     lateness,
   } = options;
   const [safeShown, safeReport] = [deferErrors(shown), deferErrors(report)];
-  const latchError = checkWritableFolder(latch);
+  const latchError = prepareStateFolder(latch);
   for (const target of intersections) {
     const hardware = hardwareOf?.(target);
     // A blocked driver shows no green, so it can show the fault display of any description.
