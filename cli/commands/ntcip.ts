@@ -294,10 +294,7 @@ const run = async (site: Site & { contact: Contact; name: string }, options: Opt
     if (isPrinted(line)) print(line);
     page?.stream.append(line);
   };
-  let exit: (code: number) => void = () => {};
-  const exitCode = new Promise<number>((resolve) => {
-    exit = resolve;
-  });
+  const { promise: exitCode, resolve: exit } = Promise.withResolvers<number>();
   onStopSignal(() => exit(0));
   const ended: RunNodeOptions['ended'] = ({ why, reason }) => {
     printError(`greenwave: ${reason}`);

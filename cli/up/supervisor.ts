@@ -96,7 +96,7 @@ export class Supervisor {
   #isStopping = false;
   #isForced = false;
   #failure: string | undefined;
-  #stop: () => void = () => {};
+  readonly #stop = Promise.withResolvers<void>();
 
   constructor({ file, district, traffic, onListening }: DistrictSetup, options: UpOptions) {
     this.#file = file;
@@ -146,10 +146,8 @@ export class Supervisor {
    * violation occurred.
    */
   async run(): Promise<number> {
-    const stopped = new Promise<void>((resolve) => {
-      this.#stop = resolve;
-    });
-    onStopSignal(this.#stop, { onRepeat: () => this.#killNodes() });
+    const { promise: stopped, resolve: stop } = this.#stop;
+    onStopSignal(stop, { onRepeat: () => this.#killNodes() });
     stopWithParent(this.#children);
     const nodes = this.#district.intersections.flatMap(nodesOf);
     const beside = createMetricsHandler(this.#district, nodes);
@@ -174,7 +172,7 @@ export class Supervisor {
         : new RsmpGateway(this.#files(), { ...this.#options, supervisor }, (message) =>
             this.#history.applyLine(this.#reportError('rsmp', message)),
           );
-    const limit = limitS === undefined ? undefined : setTimeout(this.#stop, limitS * 1000);
+    const limit = limitS === undefined ? undefined : setTimeout(stop, limitS * 1000);
     await stopped;
     clearTimeout(limit);
     await Promise.all([gateway?.stop(), this.#traffic?.end(), this.#stopAll()]);
@@ -286,7 +284,7 @@ export class Supervisor {
   #endRun(failure?: string): void {
     if (this.#isStopping) return;
     this.#failure ??= failure;
-    this.#stop();
+    this.#stop.resolve();
   }
 
   async #stopAll(): Promise<void> {

@@ -79,10 +79,7 @@ const surveySurroundings = async ({ node }: AdHocOptions): Promise<Surroundings>
 
 const serve = async ({ id, data }: IdClaim, options: AdHocOptions): Promise<Ending> => {
   const { signal, journal, onView } = options;
-  let end: (ending: Ending) => void = () => {};
-  const ended = new Promise<Ending>((resolve) => {
-    end = resolve;
-  });
+  const { promise: ended, resolve: end } = Promise.withResolvers<Ending>();
   // This store only has to outlive its process, so any file system will do.
   const locationWarning = checkStoreLocation(data);
   const running = await runNode({

@@ -78,7 +78,7 @@ export class SensorSockets {
   readonly #district: District;
   readonly #report: (message: string) => void;
   readonly #nodes = new Map<string, Set<Socket>>();
-  readonly #cleanups: (() => void)[] = [];
+  readonly #sockets = new DisposableStack();
 
   /** @param report Callback that receives warnings for the operator. */
   constructor(district: District, report: (message: string) => void) {
@@ -117,7 +117,7 @@ export class SensorSockets {
         report: this.#report,
       });
       this.#nodes.set(id, nodes);
-      this.#cleanups.push(() => {
+      this.#sockets.defer(() => {
         void socket.close();
         for (const socket of nodes) socket.destroy();
       });
@@ -135,6 +135,6 @@ export class SensorSockets {
   };
 
   close(): void {
-    for (const close of this.#cleanups) close();
+    this.#sockets.dispose();
   }
 }

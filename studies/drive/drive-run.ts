@@ -5,7 +5,7 @@
  * most half a step early or late, with a mean error of zero. Driving the nodes from SUMO's clock
  * would quantise their timers to whole seconds.
  */
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { findSumo } from '../../formats/sumo/io/executables.ts';
@@ -162,19 +162,14 @@ const FINDINGS_MAX = 10;
 export const drive = async (options: DriveSetup): Promise<DriveOutcome> => {
   // Fail before the warm-up if SUMO is not installed.
   findSumo(options.gui ? 'sumo-gui' : 'sumo', process.env);
-  const folder = await mkdtemp(join(tmpdir(), 'greenwave-drive-'));
-  let requests: DriveRequests | undefined;
-  let log: DriveLog | undefined;
-  try {
-    const { eventLog, district, force } = options;
-    if (eventLog !== undefined) log = new DriveLog(eventLog, district, { force });
-    requests = new DriveRequests({ ...options, district: selectControlled(options) });
-    return await driveInDirectory(folder, options, { requests, log });
-  } finally {
-    log?.close();
-    await requests?.close();
-    await rm(folder, { recursive: true, force: true });
-  }
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'greenwave-drive-'));
+  await using stack = new AsyncDisposableStack();
+  const { eventLog, district, force } = options;
+  const log = eventLog === undefined ? undefined : new DriveLog(eventLog, district, { force });
+  stack.defer(() => log?.close());
+  const requests = new DriveRequests({ ...options, district: selectControlled(options) });
+  stack.defer(() => requests.close());
+  return await driveInDirectory(folder.path, options, { requests, log });
 };
 
 const driveInDirectory = async (

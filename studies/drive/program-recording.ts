@@ -2,7 +2,7 @@
  * Records a run in which SUMO's own programs control the signals, in the same form as a run under
  * Greenwave's control, so that the same code draws both and measures their waits and risks.
  */
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtempDisposable, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { placeIntersections } from '../../formats/sumo/match/place-intersections.ts';
@@ -51,43 +51,39 @@ export const recordPrograms = async (
   signal?.throwIfAborted();
   const { span } = observed;
   const intersections = placeIntersections(observed.intersections, scenario.roads);
-  const folder = await mkdtemp(join(tmpdir(), 'greenwave-recording-'));
-  try {
-    const results = await Results.in(folder, scenario, {
-      byIntersection: true,
-      checksJunctions: true,
-      measuredFromS,
-      discardsOutputs: true,
-    });
-    const programFile = join(folder, 'programs.add.xml');
-    await writeFile(programFile, programs ?? '<additional/>');
-    const traffic = await startScenario({
-      scenario: { ...results.scenario, additional: [...results.scenario.additional, programFile] },
-      intersections,
-      sights: true,
-      pedestrianSeed: seed,
-      environment: process.env,
-      args: ['--seed', `${seed}`, '--time-to-teleport', `${teleportS}`, ...results.args],
-    });
-    const recording = new Recording({ intersections }, scenario.roads, span);
-    const read = createLampReader(intersections, scenario);
-    const risks = new RiskMeter(scenario.roads, measuredFromS);
-    const steps = recordSteps(traffic, span && recording, {
-      read,
-      risks,
-      endS: scenario.endS,
-      signal,
-    });
-    const { longestS, place } = await steps.finally(traffic.close);
-    const figures = {
-      ...(await results.read()),
-      riskCounts: risks.counts,
-      ...(intersections.length > 0 && { longestRedS: longestS, longestRedAt: place }),
-    };
-    return { recording, figures };
-  } finally {
-    await rm(folder, { recursive: true, force: true });
-  }
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'greenwave-recording-'));
+  const results = await Results.in(folder.path, scenario, {
+    byIntersection: true,
+    checksJunctions: true,
+    measuredFromS,
+    discardsOutputs: true,
+  });
+  const programFile = join(folder.path, 'programs.add.xml');
+  await writeFile(programFile, programs ?? '<additional/>');
+  const traffic = await startScenario({
+    scenario: { ...results.scenario, additional: [...results.scenario.additional, programFile] },
+    intersections,
+    sights: true,
+    pedestrianSeed: seed,
+    environment: process.env,
+    args: ['--seed', `${seed}`, '--time-to-teleport', `${teleportS}`, ...results.args],
+  });
+  const recording = new Recording({ intersections }, scenario.roads, span);
+  const read = createLampReader(intersections, scenario);
+  const risks = new RiskMeter(scenario.roads, measuredFromS);
+  const steps = recordSteps(traffic, span && recording, {
+    read,
+    risks,
+    endS: scenario.endS,
+    signal,
+  });
+  const { longestS, place } = await steps.finally(traffic.close);
+  const figures = {
+    ...(await results.read()),
+    riskCounts: risks.counts,
+    ...(intersections.length > 0 && { longestRedS: longestS, longestRedAt: place }),
+  };
+  return { recording, figures };
 };
 
 type LampReader = (step: ScenarioStep) => ReadonlyMap<string, Lamps>;

@@ -3,7 +3,7 @@
  * output files that the scenario specifies are discarded.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { mkdtemp, realpath, rm, writeFile } from 'node:fs/promises';
+import { mkdtempDisposable, realpath, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { formatErrorOutput } from '../../formats/sumo/io/error.ts';
@@ -72,12 +72,8 @@ const readRoutes = async (folder: string) =>
   readMeasuredTrips((await findOutput(folder, ROUTES_FILE)).file);
 
 export const inTemporaryFolder = async <T>(use: (folder: string) => Promise<T>): Promise<T> => {
-  const folder = await realpath(await mkdtemp(join(tmpdir(), 'greenwave-retime-')));
-  try {
-    return await use(folder);
-  } finally {
-    await rm(folder, { recursive: true, force: true });
-  }
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'greenwave-retime-'));
+  return await use(await realpath(folder.path));
 };
 
 interface Launch extends PlainRunOptions {

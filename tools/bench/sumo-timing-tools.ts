@@ -12,7 +12,7 @@
  */
 
 import { execFile } from 'node:child_process';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtempDisposable, readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -57,8 +57,8 @@ const TOOLS = join(process.env['SUMO_HOME'] ?? '/usr/share/sumo', 'tools');
 const WEIGHTED_TYPES = /^(bicycle|moped|motorcycle|truck|trailer|bus|coach)$/;
 
 export const withScratchFolder = async <T>(use: (folder: string) => Promise<T>): Promise<T> => {
-  const folder = await mkdtemp(join(tmpdir(), 'greenwave-comparison-'));
-  return use(folder).finally(() => rm(folder, { recursive: true, force: true }));
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'greenwave-comparison-'));
+  return await use(folder.path);
 };
 
 const parsePrograms = async (text: string): Promise<readonly SumoProgram[]> =>

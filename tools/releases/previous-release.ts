@@ -4,7 +4,7 @@
  * only once.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempDisposableSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { resolvePackagePath } from '../../runtime/files/installation.ts';
 
@@ -34,19 +34,16 @@ export const buildRevision = (revision: string): string => {
 
   // A build gets its name only when it is complete, so an interrupted one is never used.
   mkdirSync(BUILDS, { recursive: true });
-  const draft = mkdtempSync(`${checkout}-`);
+  using draft = mkdtempDisposableSync(`${checkout}-`);
   const run = (cwd: string, program: string, ...args: string[]) =>
     execFileSync(program, args, { cwd, stdio: 'pipe' });
-  try {
-    run(ROOT, 'git', 'archive', '--output', join(draft, 'source.tar'), commit);
-    run(draft, 'tar', '-xf', 'source.tar');
-    // The `prepare` script would also write type declarations, which take most of a build's time.
-    run(draft, 'npm', 'ci', '--include=dev', '--ignore-scripts', '--prefer-offline', '--no-audit');
-    run(draft, 'npm', 'run', 'build');
-    // Another process may have built the same revision in the meantime.
-    if (!existsSync(checkout)) renameSync(draft, checkout);
-  } finally {
-    rmSync(draft, { recursive: true, force: true });
-  }
+  run(ROOT, 'git', 'archive', '--output', join(draft.path, 'source.tar'), commit);
+  run(draft.path, 'tar', '-xf', 'source.tar');
+  // The `prepare` script would also write type declarations, which take most of a build's time.
+  const options = ['--include=dev', '--ignore-scripts', '--prefer-offline', '--no-audit'];
+  run(draft.path, 'npm', 'ci', ...options);
+  run(draft.path, 'npm', 'run', 'build');
+  // Another process may have built the same revision in the meantime.
+  if (!existsSync(checkout)) renameSync(draft.path, checkout);
   return checkout;
 };

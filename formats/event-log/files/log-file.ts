@@ -99,23 +99,15 @@ const createFileSource = (name: string, byteLength: number): LogSource => ({
   name,
   byteLength,
   slice: async (start, end = byteLength) => {
-    const file = await open(name);
-    try {
-      const bytes = new Uint8Array(end - start);
-      const { bytesRead } = await file.read(bytes, 0, bytes.length, start);
-      return bytes.buffer.slice(0, bytesRead);
-    } finally {
-      await file.close();
-    }
+    await using file = await open(name);
+    const bytes = new Uint8Array(end - start);
+    const { bytesRead } = await file.read(bytes, 0, bytes.length, start);
+    return bytes.buffer.slice(0, bytesRead);
   },
   async *stream() {
-    const file = await open(name);
-    try {
-      yield* file.createReadStream();
-    } finally {
-      // Windows cannot remove the directory of a file that is still being closed.
-      await file.close();
-    }
+    // Windows cannot remove the directory of a file that is still being closed, so this waits.
+    await using file = await open(name);
+    yield* file.createReadStream();
   },
 });
 

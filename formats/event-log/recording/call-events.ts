@@ -26,8 +26,8 @@ export const createCallEvents = ({ intersection, numbers }: RecordingContext): L
       const parameter = numbers.groups.get(group);
       return parameter === undefined ? [] : [{ at, code, parameter }];
     };
-    const begun = [...current].filter((group) => !activeCalls.has(group));
-    const ended = [...activeCalls].filter((group) => !current.has(group));
+    const begun = [...current.difference(activeCalls)];
+    const ended = [...activeCalls.difference(current)];
     activeCalls = current;
     return [...ended.flatMap(event(PHASE_CALL_END)), ...begun.flatMap(event(PHASE_CALL))];
   };

@@ -129,16 +129,14 @@ class RemoteAccess implements DistrictClient {
   #hasSentCommand = false;
   #acknowledgement: 'none' | 'sent' | 'delivered' = 'none';
   #isClosed = false;
-  #fail: (error: Error) => void = () => {};
+  readonly #fail: (error: Error) => void;
 
   constructor(client: GatewayClient, options: AccessOptions) {
     this.#client = client;
     this.#options = options;
     this.author = options.author;
     if (options.onEvent) this.#listeners.add(options.onEvent);
-    this.failed = new Promise((_, reject) => {
-      this.#fail = reject;
-    });
+    ({ promise: this.failed, reject: this.#fail } = Promise.withResolvers<never>());
     this.failed.catch(() => {});
   }
 

@@ -1,5 +1,5 @@
 /** Runs a virtual controller in real time, with traffic, an SNMP agent and an event log file. */
-import { closeSync, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs';
+import { closeSync, mkdtempDisposableSync, openSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createLocalTimeConverter } from '../../../formats/event-log/recording/local-time.ts';
@@ -39,37 +39,31 @@ export const runController = async (
   controller: VirtualController,
   options: RunOptions,
 ): Promise<void> => {
-  const cleanUps: (() => unknown)[] = [];
-  try {
-    const agent = await startAgent(controller, options.agent).catch((error: Error) => {
-      const { host, port } = options.agent;
-      throw new OperatorError(
-        `cannot listen on UDP ${host}:${port} (${error.message}); choose another --port or --interface`,
-      );
-    });
-    cleanUps.push(agent.close);
-    const folder = mkdtempSync(join(tmpdir(), 'greenwave-controller-'));
-    cleanUps.push(() => rmSync(folder, { recursive: true, force: true }));
-    const traffic = await startTraffic(controller, options, folder);
-    cleanUps.push(() => traffic.close?.());
-    const log = options.eventLog === undefined ? undefined : openLog(options.eventLog);
-    if (log !== undefined) cleanUps.push(() => closeSync(log));
-    const [startMs, toLocal] = [Date.now(), createLocalTimeConverter()];
-    const device = options.intersection?.id ?? '1';
-    controller.onEvent((event) => {
-      const t = startMs + event.timeMs;
-      if (log !== undefined)
-        writeSync(log, formatEventsCsv([{ ...event, device, at: toLocal(t) }]));
-      options.onEvent(event, t);
-    });
-    options.onListening(agent.port);
-    await new Promise<void>((resolve, reject) => {
-      cleanUps.push(runInRealTime(traffic.step, reject));
-      void options.stopped.then(resolve);
-    });
-  } finally {
-    for (const cleanUp of cleanUps.reverse()) await cleanUp();
-  }
+  await using stack = new AsyncDisposableStack();
+  const agent = await startAgent(controller, options.agent).catch((error: Error) => {
+    const { host, port } = options.agent;
+    throw new OperatorError(
+      `cannot listen on UDP ${host}:${port} (${error.message}); choose another --port or --interface`,
+    );
+  });
+  stack.defer(agent.close);
+  const folder = stack.use(mkdtempDisposableSync(join(tmpdir(), 'greenwave-controller-')));
+  const traffic = await startTraffic(controller, options, folder.path);
+  stack.defer(() => traffic.close?.());
+  const log = options.eventLog === undefined ? undefined : openLog(options.eventLog);
+  if (log !== undefined) stack.defer(() => closeSync(log));
+  const [startMs, toLocal] = [Date.now(), createLocalTimeConverter()];
+  const device = options.intersection?.id ?? '1';
+  controller.onEvent((event) => {
+    const t = startMs + event.timeMs;
+    if (log !== undefined) writeSync(log, formatEventsCsv([{ ...event, device, at: toLocal(t) }]));
+    options.onEvent(event, t);
+  });
+  options.onListening(agent.port);
+  await new Promise<void>((resolve, reject) => {
+    stack.defer(runInRealTime(traffic.step, reject));
+    void options.stopped.then(resolve);
+  });
 };
 
 const openLog = (path: string): number => {

@@ -61,10 +61,7 @@ export const runRsmpGateway = async (
     isRefused ||= event.type === 'membership.refused';
     if (isMessage(event)) onMessage(event);
   };
-  let fail: (error: Error) => void = () => {};
-  const failed = new Promise<never>((_, reject) => {
-    fail = reject;
-  });
+  const { promise: failed, reject: fail } = Promise.withResolvers<never>();
   const onJoinError = (error: Error) => {
     const isInContact = runners.some(({ view }) => view.reports.isInContact);
     if (isRefused || (hasKeyProblem && !isInContact)) fail(error);

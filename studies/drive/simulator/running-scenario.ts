@@ -9,7 +9,7 @@
  * A traffic light runs its program from the network until its lamps are set for the first time.
  */
 
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtempDisposable, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { SumoError } from '../../../formats/sumo/io/error.ts';
@@ -192,12 +192,8 @@ const selectSensors = (
  * Starts SUMO with a temporary detector file, which is removed once SUMO has loaded the scenario.
  */
 const launchSumo = async (options: RunningScenarioOptions, sensors: Sensors): Promise<Sumo> => {
-  const folder = await mkdtemp(join(tmpdir(), 'greenwave-sumo-'));
-  try {
-    return await startSumo({ ...options, args: await buildArguments(options, sensors, folder) });
-  } finally {
-    await rm(folder, { recursive: true, force: true });
-  }
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'greenwave-sumo-'));
+  return await startSumo({ ...options, args: await buildArguments(options, sensors, folder.path) });
 };
 
 const buildArguments = async (

@@ -23,10 +23,7 @@ export const startNode = async (cli: string): Promise<StartupCost> => {
   // No lamp driver is started for this benchmark, because the node can commit log entries without
   // one.
   const args = [cli, 'node', file, 'n1', '--json', '--lamps', 'own', ...options];
-  let onCommitted = () => {};
-  const hasCommitted = new Promise<void>((resolve) => {
-    onCommitted = resolve;
-  });
+  const { promise: hasCommitted, resolve: onCommitted } = Promise.withResolvers<void>();
   const startMs = performance.now();
   const node = new MeasuredProcess(process.execPath, args, (text) => {
     if (!text.startsWith('{')) return;

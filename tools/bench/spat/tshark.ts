@@ -1,6 +1,6 @@
 /** Decodes ETSI messages with `tshark`, whose decoder is generated from the standard's ASN.1. */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -19,28 +19,24 @@ export const decodeWithTshark = <Field extends string>(
   messages: readonly Buffer[],
   names: readonly Field[],
 ): Decoded<Field>[] => {
-  const folder = mkdtempSync(join(tmpdir(), 'greenwave-tshark-'));
-  try {
-    const file = join(folder, 'messages.pcap');
-    writeFileSync(file, toPcap(messages));
-    const table = `uat:user_dlts:"User 0 (DLT=${LINK_TYPE})","its","0","","0",""`;
-    const columns = ['_ws.malformed', '_ws.expert', ...names].flatMap((name) => ['-e', name]);
-    const args = ['-n', '-r', file, '-o', table, '-T', 'fields', ...columns];
-    const text = execFileSync('tshark', args, { stdio: 'pipe', maxBuffer: OUTPUT_BYTES_MAX });
-    return `${text}`
-      .split('\n')
-      .slice(0, -1)
-      .map((line) => {
-        const [malformed = '', expert = '', ...cells] = line.split('\t');
-        const values = names.map((name, k) => [
-          name,
-          cells[k] ? cells[k].split(',').map(Number) : [],
-        ]);
-        return { problems: malformed + expert, fields: Object.fromEntries(values) };
-      });
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'greenwave-tshark-'));
+  const file = join(folder.path, 'messages.pcap');
+  writeFileSync(file, toPcap(messages));
+  const table = `uat:user_dlts:"User 0 (DLT=${LINK_TYPE})","its","0","","0",""`;
+  const columns = ['_ws.malformed', '_ws.expert', ...names].flatMap((name) => ['-e', name]);
+  const args = ['-n', '-r', file, '-o', table, '-T', 'fields', ...columns];
+  const text = execFileSync('tshark', args, { stdio: 'pipe', maxBuffer: OUTPUT_BYTES_MAX });
+  return `${text}`
+    .split('\n')
+    .slice(0, -1)
+    .map((line) => {
+      const [malformed = '', expert = '', ...cells] = line.split('\t');
+      const values = names.map((name, k) => [
+        name,
+        cells[k] ? cells[k].split(',').map(Number) : [],
+      ]);
+      return { problems: malformed + expert, fields: Object.fromEntries(values) };
+    });
 };
 
 const toPcap = (messages: readonly Buffer[]): Buffer => {

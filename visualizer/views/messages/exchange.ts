@@ -104,7 +104,7 @@ export const collectExchanges = ({
   );
   return inRange.map(({ expected, ...rest }) => {
     const receivers = new Set(rest.deliveries.map(({ node }) => node));
-    const missed = [...expected].filter((node) => !receivers.has(node));
+    const missed = [...expected.difference(receivers)];
     return { ...rest, missed, isOver: untilMs - rest.sentAtMs > LOSS_TIMEOUT_MS };
   });
 };

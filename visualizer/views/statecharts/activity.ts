@@ -38,7 +38,7 @@ export const inferTransitions = (
   eventType: string | undefined,
 ): readonly ChartTransition[] => {
   const [activeBefore, activeAfter] = [listActiveStates(before), listActiveStates(after)];
-  const entered = [...activeAfter].filter((path) => !activeBefore.has(path));
+  const entered = [...activeAfter.difference(activeBefore)];
   if (activeBefore.size === 0 || entered.length === 0) return [];
   const possible = chart.transitions.filter(
     ({ from, to }) => to !== undefined && activeBefore.has(from),

@@ -241,7 +241,7 @@ const locateGreens = ({ cycle, stage }: FreeSignal, situation: RingSituation) =>
 /** A permitted turn without an arrow has the maximum timer of the phase in which it runs. */
 const withPhaseRecall = (signal: FreeSignal, group: PlannedPhase): Group => {
   const isOwnPhase = ({ stages }: PlannedPhase) =>
-    stages.size === group.stages.size && [...stages].every((stage) => group.stages.has(stage));
+    stages.size === group.stages.size && stages.isSubsetOf(group.stages);
   const isRecalled =
     !group.isProtected &&
     signal.cycle.phases.some((one) => one.timing.group.recall === 'maximum' && isOwnPhase(one));

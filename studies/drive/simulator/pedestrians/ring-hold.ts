@@ -120,8 +120,8 @@ export const createRingHold = (
       const stopS = Math.max(...states.map((state) => computeStopS(state, nowS)));
       if (stopS > 0) stoppedUntilS = nowS + stopS;
       return [
-        ...[...occupied].filter((id) => !before.has(id)).map((id) => overrideDetector(id, 1)),
-        ...[...before].filter((id) => !occupied.has(id)).map((id) => overrideDetector(id, -1)),
+        ...[...occupied.difference(before)].map((id) => overrideDetector(id, 1)),
+        ...[...before.difference(occupied)].map((id) => overrideDetector(id, -1)),
         ...(stopS > 0 ? [setTrafficLight(light, 'phaseDurationS', stopS)] : []),
       ];
     },
