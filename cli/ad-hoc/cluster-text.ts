@@ -1,5 +1,5 @@
 /** Formats what an ad hoc node knows about its cluster. */
-import pc from 'picocolors';
+import { styleText } from 'node:util';
 import type { ClusterView } from '../../machines/cluster/member-lifecycle/departure.ts';
 import { countToleratedFailures, type VoterStatus } from '../../protocol/quorum-status.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
@@ -7,7 +7,7 @@ import { pluralise } from '../../runtime/pluralise.ts';
 const formatNodes = (nodes: readonly VoterStatus[]): string =>
   nodes
     .toSorted((a, b) => a.node.localeCompare(b.node, 'en', { numeric: true }))
-    .map(({ node, isLive }) => (isLive ? node : pc.red(`${node} (down)`)))
+    .map(({ node, isLive }) => (isLive ? node : styleText('red', `${node} (down)`)))
     .join(', ');
 
 /** Returns the members, the leader, the voters and what to do next, one item each. */
@@ -23,10 +23,11 @@ export const formatCluster = ({ leader, members, voters, peers }: ClusterView): 
   const advice = tolerated === 0 ? ': start another node with the same command' : '';
   return [
     `members ${formatNodes(members)}`,
-    `leader ${leader === null || tolerated < 0 ? 'none' : pc.cyan(leader)}`,
+    `leader ${leader === null || tolerated < 0 ? 'none' : styleText('cyan', leader)}`,
     `voters ${formatNodes(voters)}`,
     tolerated < 0
-      ? pc.red(
+      ? styleText(
+          'red',
           `no majority: signals keep the last plan; start ${pluralise(-tolerated, 'node')} again to restore it`,
         )
       : `tolerates ${pluralise(tolerated, 'failure')}${advice}`,

@@ -2,7 +2,7 @@
  * The text output of an ad hoc node. On a terminal, events scroll above a panel that is redrawn in
  * place. Elsewhere, each change of the panel is a line.
  */
-import pc from 'picocolors';
+import { styleText } from 'node:util';
 import { createLivePrinter, Screen } from '../../runtime/io/live-output.ts';
 import { layOutText } from '../../runtime/io/text-layout.ts';
 import { formatLogLine } from '../output/journal-text.ts';
@@ -67,7 +67,10 @@ const createPanelDisplay = async (): Promise<NodeDisplay> => {
     },
     show: (node, section, items) => {
       if (!isOpen) return plain.show(node, section, items);
-      panel.set(section, section === 'title' ? [pc.bold(`${node} ${items.join('; ')}`)] : items);
+      panel.set(
+        section,
+        section === 'title' ? [styleText('bold', `${node} ${items.join('; ')}`)] : items,
+      );
     },
     closePanel: () => {
       if (!isOpen) return;

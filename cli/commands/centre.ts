@@ -4,7 +4,7 @@
  * on it.
  */
 
-import pc from 'picocolors';
+import { styleText } from 'node:util';
 import { CityState } from '../../gateways/city/centre/city-state.ts';
 import { CityStream } from '../../gateways/city/centre/city-stream.ts';
 import { readPlacesFile } from '../../gateways/city/centre/places-file.ts';
@@ -74,7 +74,7 @@ export const centreCommand: DocumentedCommand = new DocumentedCommand('centre')
       print(
         options.json
           ? JSON.stringify({ t: Date.now(), ...line })
-          : `${pc.dim(formatLogTime(Date.now()))} ${formatCentreLine(line)}`,
+          : `${styleText('dim', formatLogTime(Date.now()))} ${formatCentreLine(line)}`,
       );
     const state = new CityState();
     const stream = new CityStream(state, positions);

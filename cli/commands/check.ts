@@ -5,7 +5,7 @@
  * invariants might then hold vacuously.
  */
 
-import pc from 'picocolors';
+import { styleText } from 'node:util';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import { createPrinter } from '../../runtime/io/process-io.ts';
@@ -106,7 +106,7 @@ const checkModels = async (selected: readonly Model[], options: Options): Promis
   const results: ModelResult[] = [];
   const report = (line: SearchProgress | ModelResult) => {
     if (options.json) print(JSON.stringify(line));
-    else if (line.kind === 'progress') printError(pc.dim(formatSearchProgress(line)));
+    else if (line.kind === 'progress') printError(styleText('dim', formatSearchProgress(line)));
     else print(`${formatModelTitle(line)}\n${formatModelResult(line)}\n`);
     if (line.kind === 'model') results.push(line);
   };

@@ -5,7 +5,7 @@
  * neighbouring districts.
  */
 
-import pc from 'picocolors';
+import { styleText } from 'node:util';
 import { CabinetLogReader } from '../../formats/event-log/files/cabinet-log-reader.ts';
 import type { NatsOptions } from '../../gateways/city/client/connection.ts';
 import { BOUND_MS_MAX } from '../../gateways/city/corridor/time-reference.ts';
@@ -104,7 +104,7 @@ export const cityCommand: ClusterCommand = new ClusterCommand('city', {
       print(
         options.json
           ? JSON.stringify({ t: Date.now(), text })
-          : `${pc.dim(formatLogTime(Date.now()))} ${text}`,
+          : `${styleText('dim', formatLogTime(Date.now()))} ${text}`,
       );
     const keys = loadAndWatchKeyring(district.name, options.interface, options, log);
     const acceptsUnsignedOrders = options.unsignedOrders === true;

@@ -4,8 +4,8 @@
  * started normally, with the same district file.
  */
 
+import { styleText } from 'node:util';
 import { Argument, InvalidArgumentError } from 'commander';
-import pc from 'picocolors';
 import { realClock } from '../../actors/bus/clock.ts';
 import { readDistrict, shippedDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
@@ -126,7 +126,7 @@ export const conformCommand: DocumentedCommand = new DocumentedCommand('conform'
       randomMessages: { seed, steps },
       waitMs: wait * 1000,
       ...(leave && { leaveMs: wait * 1000 }),
-      onProgress: (message) => printError(pc.dim(message)),
+      onProgress: (message) => printError(styleText('dim', message)),
     });
     if (findings.node === null) throw new OperatorError(formatMissingNode(findings, target, name));
     process.stdout.write(

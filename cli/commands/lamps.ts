@@ -5,8 +5,8 @@
  * lamps.
  */
 
+import { styleText } from 'node:util';
 import { Option } from 'commander';
-import pc from 'picocolors';
 import { computeMaxShutdownMs } from '../../cabinet/rules/timing-rules.ts';
 import { eventLogFolder, recordLamps } from '../../gateways/event-recorder/cabinet-recorders.ts';
 import { crashFolder, handleCrashes } from '../../runtime/crash-report.ts';
@@ -204,7 +204,7 @@ export const lampsCommand: DocumentedCommand = new DocumentedCommand('lamps')
       });
       const isNeeded = () => running?.isNeeded() === true;
       stopped ??= untilStopped({ isNeeded }, options.linger, stop.signal).then(() => stop.abort());
-      if (!json) print(pc.dim(describeStart(current)));
+      if (!json) print(styleText('dim', describeStart(current)));
       await (current.waitForChange?.(stop.signal) ?? stopped);
       await running.end();
       if (stop.signal.aborted) break;

@@ -1,7 +1,7 @@
 /** `greenwave node`: runs one node of a district in a dedicated process. */
 
+import { styleText } from 'node:util';
 import { Option } from 'commander';
-import pc from 'picocolors';
 import type { Store } from '../../actors/io/storage.ts';
 import type { GreenwaveNode } from '../../actors/node/node.ts';
 import { eventLogFolder, recordNode } from '../../gateways/event-recorder/cabinet-recorders.ts';
@@ -265,7 +265,7 @@ const runUntilStopped = async (
     sharesJournal: options.json === true,
     onWait: (reason) => logError(`the node waits for its lamp driver: ${reason}`),
     onStart: () => {
-      printText(pc.dim(`starting a lamp driver for ${intersection.id}`));
+      printText(styleText('dim', `starting a lamp driver for ${intersection.id}`));
       return seedSimulatedDriver({ district, id, data }, latchFolder(district));
     },
   });
@@ -289,7 +289,7 @@ const runUntilStopped = async (
     startedNode.watch(eventLog.record);
     const storageText = isVolatile ? 'without persistent storage' : `storing data in ${data}`;
     const startText = `${id} serves ${intersection.id} in ${district.name}, ${storageText}`;
-    printText(pc.dim(startText));
+    printText(styleText('dim', startText));
   };
   let crashReport: Promise<string> | undefined;
   const nodeOptions: RunNodeOptions = {

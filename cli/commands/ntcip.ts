@@ -1,6 +1,7 @@
 /** `greenwave ntcip`: monitors or steers a signal controller over NTCIP 1202. */
+
+import { styleText } from 'node:util';
 import { Option } from 'commander';
-import pc from 'picocolors';
 import { eventLogFolder } from '../../gateways/event-recorder/cabinet-recorders.ts';
 import type { Configuration } from '../../gateways/ntcip/controller/configuration.ts';
 import { createPhaseMap, findMismatches } from '../../gateways/ntcip/controller/phase-map.ts';
@@ -331,8 +332,13 @@ const run = async (site: Site & { contact: Contact; name: string }, options: Opt
       ...(steer && { steering }),
     });
     const action = steer ? 'steering' : 'monitoring';
-    printText(pc.dim(`${action} ${intersection.id} at ${name}, with the event log in ${eventLog}`));
-    if (page) printText(`Web UI: ${pc.underline(page.server.url)}`);
+    printText(
+      styleText(
+        'dim',
+        `${action} ${intersection.id} at ${name}, with the event log in ${eventLog}`,
+      ),
+    );
+    if (page) printText(`Web UI: ${styleText('underline', page.server.url)}`);
     if (running.metricsUrl) printText(`Metrics: ${running.metricsUrl}`);
     process.exitCode = await exitCode;
     if (await running.stop()) return;

@@ -4,8 +4,8 @@
  * support.
  */
 
+import { styleText } from 'node:util';
 import { Option } from 'commander';
-import pc from 'picocolors';
 import { commands } from '../../gateways/rsmp/exchange-list/commands.ts';
 import { statuses } from '../../gateways/rsmp/exchange-list/statuses.ts';
 import { runRsmpGateway } from '../../gateways/rsmp/gateway/run-gateway.ts';
@@ -163,7 +163,7 @@ export const rsmpCommand: ClusterCommand = new ClusterCommand('rsmp', {
     const settings = resolveSiteSettings(district, { ...options, intersections: selected }, () =>
       printError(
         insecure
-          ? pc.yellow(INSECURE_WARNING)
+          ? styleText('yellow', INSECURE_WARNING)
           : `greenwave: ${READ_ONLY_REASON}: use --ca or --insecure`,
       ),
     );

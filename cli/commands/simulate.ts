@@ -4,8 +4,8 @@
  * command that replays the run.
  */
 
+import { styleText } from 'node:util';
 import { Option } from 'commander';
-import pc from 'picocolors';
 import { simulateCity } from '../../gateways/city/scenarios/simulate-city.ts';
 import { formatTimeSpan } from '../../protocol/time-span.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
@@ -192,7 +192,7 @@ const runCity = async (districts: number, options: SimulateArguments): Promise<b
 const printViolations = ({ seed, violations }: Outcome, options: SimulateArguments): void => {
   for (const { invariant, t, node, message } of violations) {
     printError(
-      `${pc.red('violated')} ${pc.bold(invariant)} at ${(t / 1000).toFixed(3)} s by ${node}`,
+      `${styleText('red', 'violated')} ${styleText('bold', invariant)} at ${(t / 1000).toFixed(3)} s by ${node}`,
     );
     printError(`  ${message}`);
   }
@@ -255,7 +255,10 @@ const runMany = async (seeds: readonly number[], options: SimulateArguments): Pr
   const unfinished = seeds.length - outcomes.length;
   if (unfinished > 0)
     printError(
-      pc.red(`${pluralise(unfinished, 'seed')} did not finish because a worker process failed`),
+      styleText(
+        'red',
+        `${pluralise(unfinished, 'seed')} did not finish because a worker process failed`,
+      ),
     );
   return unfinished === 0 && total.violations.length === 0;
 };

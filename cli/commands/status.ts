@@ -4,8 +4,8 @@
  * cluster member.
  */
 
+import { styleText } from 'node:util';
 import type { Command } from 'commander';
-import pc from 'picocolors';
 import type { NatsOptions } from '../../gateways/city/client/connection.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { completeObstacle, formatObstacle } from '../../protocol/obstacle.ts';
@@ -121,9 +121,9 @@ voters …; tolerates 2 failures
           isBrief,
           invocation,
         }),
-        ...[...warnings, ...rejections].map((warning) => pc.yellow(warning)),
+        ...[...warnings, ...rejections].map((warning) => styleText('yellow', warning)),
         ...advice,
-        ...(isBrief && status.nodes.length > 0 ? [pc.dim(FULL_HINT)] : []),
+        ...(isBrief && status.nodes.length > 0 ? [styleText('dim', FULL_HINT)] : []),
       ].join('\n');
       const fitsScreen = isBrief && layOutText(text).split('\n').length < process.stdout.rows;
       return [text, ...(fitsScreen ? [] : formatStatusSummary(status))].join('\n');

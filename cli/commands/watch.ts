@@ -4,7 +4,7 @@
  * this host. It does not vote or become a cluster member.
  */
 
-import pc from 'picocolors';
+import { styleText } from 'node:util';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { createLivePrinter, journalNotice, printError } from '../../runtime/io/live-output.ts';
 import { waitForStopSignal } from '../../runtime/io/process-io.ts';
@@ -70,7 +70,7 @@ export const watchCommand: ClusterCommand = new ClusterCommand('watch')
       journals.appendObserved(line);
     };
     try {
-      log(`Web UI: ${pc.underline(server.url)} (press Ctrl-C to stop)`);
+      log(`Web UI: ${styleText('underline', server.url)} (press Ctrl-C to stop)`);
       const keyring = loadAndWatchKeyring(district.name, options.interface, options, log);
       await watchDistrict(district, { ...options, keyring, write, stopped });
     } finally {

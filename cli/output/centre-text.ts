@@ -1,6 +1,6 @@
 /** Formats the log lines of `greenwave centre`. */
 
-import pc from 'picocolors';
+import { styleText } from 'node:util';
 import type { CentreLine } from '../../gateways/city/centre/run-centre.ts';
 
 /**
@@ -12,20 +12,20 @@ const sanitise = (text: string): string => text.replaceAll(/\p{Cc}/gu, '�');
 export const formatCentreLine = (line: CentreLine): string => {
   switch (line.kind) {
     case 'page':
-      return `Web UI: ${pc.underline(line.text)} (press Ctrl-C to stop)`;
+      return `Web UI: ${styleText('underline', line.text)} (press Ctrl-C to stop)`;
     case 'server':
       return line.text;
     case 'district':
-      return `discovered district ${pc.bold(sanitise(line.name))}`;
+      return `discovered district ${styleText('bold', sanitise(line.name))}`;
     case 'refused':
-      return pc.yellow(sanitise(`rejected a message from ${line.name}: ${line.reason}`));
+      return styleText('yellow', sanitise(`rejected a message from ${line.name}: ${line.reason}`));
     case 'happening': {
       const { name, happening } = line;
       const { kind, text, node, sinceMs, by } = happening;
       const since = sinceMs === undefined ? '' : ` (since ${new Date(sinceMs).toISOString()})`;
       const author = by === undefined ? '' : `, by ${by}`;
       const source = node === undefined ? name : `${name} ${node}`;
-      return `${pc.bold(sanitise(source))} ${kind}: ${sanitise(text + author)}${since}`;
+      return `${styleText('bold', sanitise(source))} ${kind}: ${sanitise(text + author)}${since}`;
     }
   }
 };

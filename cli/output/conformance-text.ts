@@ -1,6 +1,6 @@
 /** Formats the findings of `greenwave conform`. */
 
-import pc from 'picocolors';
+import { styleText } from 'node:util';
 import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
 import { columnsOf } from '../../runtime/io/fitted-text.ts';
 import type { ConformanceReport } from '../../simulation/conformance/conformance-run.ts';
@@ -26,10 +26,10 @@ export const formatMissingNode = (
 const TABLE_WIDTH_MAX = 123;
 
 const colours = {
-  passed: pc.green,
-  failed: pc.red,
-  'not reached': pc.yellow,
-  'not asked': pc.dim,
+  passed: 'green',
+  failed: 'red',
+  'not reached': 'yellow',
+  'not asked': 'dim',
 } as const;
 
 export const formatFindings = ({ node, verdicts, ended, pauseMs }: ConformanceReport): string => {
@@ -37,8 +37,8 @@ export const formatFindings = ({ node, verdicts, ended, pauseMs }: ConformanceRe
   const rows: TableRow[] = [];
   for (const { verdict, place: section, sentence, times, detail } of verdicts) {
     const detailText =
-      detail === undefined ? '' : `\n${verdict === 'failed' ? detail : pc.dim(detail)}`;
-    rows.push([colours[verdict](verdict), section, `${sentence}${detailText}`, times]);
+      detail === undefined ? '' : `\n${verdict === 'failed' ? detail : styleText('dim', detail)}`;
+    rows.push([styleText(colours[verdict], verdict), section, `${sentence}${detailText}`, times]);
   }
   const count = (of: RequirementResult['verdict']) =>
     verdicts.filter(({ verdict }) => verdict === of).length;

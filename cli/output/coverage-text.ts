@@ -1,6 +1,6 @@
 /** Formats the coverage that `greenwave generate` reports, as a table or as JSON lines. */
 
-import pc from 'picocolors';
+import { styleText } from 'node:util';
 import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
 import { quoteLocalArgument } from '../../runtime/io/local-command.ts';
 import type { TestFile } from '../../xstate-tools/test-generator/command/test-files.ts';
@@ -15,7 +15,9 @@ const formatCoveredCount = ({ covered, uncovered }: Coverage, kind: ElementKind)
   ).length;
   const total = uncovered.filter((element) => element.kind === kind).length + coveredCount;
   const text = `${coveredCount}${declaredUnreachable > 0 ? ` + ${declaredUnreachable}` : ''} of ${total}`;
-  return coveredCount + declaredUnreachable === total ? pc.green(text) : pc.red(text);
+  return coveredCount + declaredUnreachable === total
+    ? styleText('green', text)
+    : styleText('red', text);
 };
 
 export const formatCoverageTable = (all: readonly TestFile[]): string => {
@@ -38,14 +40,16 @@ const formatNotes = ({ machine, uncovered, needless, limits }: Coverage): string
   ...uncovered.map(({ kind, name, reason, isUnreachable }) => {
     const defaultReason = isUnreachable ? 'unreachable in the statechart' : 'not reached';
     const line = `${machine}, ${kind} ${name}: ${reason ?? defaultReason}`;
-    return reason === undefined ? pc.red(line) : pc.yellow(line);
+    return reason === undefined ? styleText('red', line) : styleText('yellow', line);
   }),
   ...(limits.length > 0 ? limits : [DEFAULT_HINT])
     .filter(() =>
       uncovered.some(({ reason, isUnreachable }) => reason === undefined && !isUnreachable),
     )
     .map((limit) => `${machine}: ${limit}`),
-  ...needless.map((name) => pc.red(`${machine}: ${name} is declared unreachable, but was reached`)),
+  ...needless.map((name) =>
+    styleText('red', `${machine}: ${name} is declared unreachable, but was reached`),
+  ),
 ];
 
 export const toCoverageLines = (all: readonly TestFile[]): object[] =>

@@ -1,5 +1,5 @@
 /** The output of `greenwave inputs`: a live table for a terminal, lines of text, or JSON lines. */
-import pc from 'picocolors';
+import { styleText } from 'node:util';
 import type { InputEvent } from '../../gateways/inputs/run-inputs.ts';
 import {
   type ChannelWiring,
@@ -104,11 +104,13 @@ export class ChannelTable {
         changedAtMs === undefined ? 'never' : `${Math.floor(ageMs / 1000)} s ago`,
         `${describeAddress(wiring.address)}${failure ? `: ${failure}` : ''}`,
       ];
-      const normal = value || ageMs < HIGHLIGHT_MS ? pc.green : String;
-      const colour = failure ? pc.red : normal;
-      return cells.map((cell) => colour(cell));
+      const normal = value || ageMs < HIGHLIGHT_MS ? 'green' : [];
+      const colour = failure ? 'red' : normal;
+      return cells.map((cell) => styleText(colour, cell));
     });
-    const head = ['Channel', 'State', 'Count', 'Changed', 'Source'].map((cell) => pc.bold(cell));
+    const head = ['Channel', 'State', 'Count', 'Changed', 'Source'].map((cell) =>
+      styleText('bold', cell),
+    );
     return formatTable(head, rows, { frameless: { gap: 2 } }).split('\n');
   }
 }

@@ -3,8 +3,7 @@
  * omitted.
  */
 
-import { stripVTControlCharacters } from 'node:util';
-import pc from 'picocolors';
+import { stripVTControlCharacters, styleText } from 'node:util';
 import type { SensorFault } from '../../protocol/cabinet/sensor-readings.ts';
 import { formatLogCommand } from '../../protocol/cluster/command-traits.ts';
 import { decodeCommand } from '../../protocol/cluster/decoded-command.ts';
@@ -32,58 +31,66 @@ const formatLocalEvent = (event: Fact, node: string): string | undefined => {
     case 'membership.joined':
       return `found peer ${event.peer}`;
     case 'membership.left':
-      return pc.yellow(
+      return styleText(
+        'yellow',
         event.how === 'failed'
           ? `cannot reach ${event.peer}: ${event.reason}`
           : `saw ${event.peer} leave: ${event.reason}`,
       );
     case 'detector.suspected':
-      return pc.yellow(`suspects ${event.peer}: ${event.reason}`);
+      return styleText('yellow', `suspects ${event.peer}: ${event.reason}`);
     case 'genesis.formed':
       return `joined cluster ${event.group}`;
     case 'membership.outlived':
-      return pc.yellow(
+      return styleText(
+        'yellow',
         `peers have seen a newer incarnation of this node (${event.by}); restarting`,
       );
     case 'membership.refused':
-      return pc.yellow(`rejected ${event.peer}: ${event.reason}`);
+      return styleText('yellow', `rejected ${event.peer}: ${event.reason}`);
     case 'merge.yielded':
-      return pc.yellow(`leaving its cluster to merge into ${event.group}`);
+      return styleText('yellow', `leaving its cluster to merge into ${event.group}`);
     case 'election.elected':
-      return pc.cyan(
+      return styleText(
+        'cyan',
         `${event.leader === node ? 'is' : `follows ${event.leader},`} the leader in term ${event.term}`,
       );
     case 'election.lost':
-      return pc.yellow(`lost the leader of term ${event.term}: ${event.reason}`);
+      return styleText('yellow', `lost the leader of term ${event.term}: ${event.reason}`);
     case 'replica.committed':
       return `#${event.index} ${formatLogCommand(event.command)}`;
     case 'orders.changed':
-      return pc.cyan(
+      return styleText(
+        'cyan',
         event.orders.length > 0
           ? `active overrides: ${event.orders.map(formatOrderWithEnd).join(', ')}`
           : 'all overrides have ended',
       );
     case 'phases.changed':
-      return pc.green(`stage ${event.stage} for ${event.greenS} s (${event.mode})`);
+      return styleText('green', `stage ${event.stage} for ${event.greenS} s (${event.mode})`);
     case 'phases.doubted':
-      return pc.yellow(
+      return styleText(
+        'yellow',
         'traffic is waiting longer than predicted; falling back to ' +
           `the local program for ${event.forS / 60} min`,
       );
     case 'sensors.failed':
-      return pc.red(`sensor ${event.sensor} has failed: ${event.reason ?? FAULTS[event.fault]}`);
+      return styleText(
+        'red',
+        `sensor ${event.sensor} has failed: ${event.reason ?? FAULTS[event.fault]}`,
+      );
     case 'sensors.restored':
       return `sensor ${event.sensor} works again`;
     case 'sensors.undercounting':
-      return pc.yellow(`sensor ${event.sensor}: ${event.reason}`);
+      return styleText('yellow', `sensor ${event.sensor}: ${event.reason}`);
     case 'contract.changed':
       return event.changes.length > 0
-        ? pc.cyan(`applied the new cluster configuration: ${event.changes.join(', ')}`)
+        ? styleText('cyan', `applied the new cluster configuration: ${event.changes.join(', ')}`)
         : undefined;
     case 'lamps.lost':
-      return pc.red(`lost the connection to the lamp driver: ${event.reason}`);
+      return styleText('red', `lost the connection to the lamp driver: ${event.reason}`);
     case 'lamps.refused':
-      return pc.red(`rejected by the lamp driver: ${event.reason}`);
+      return styleText('red', `rejected by the lamp driver: ${event.reason}`);
     default:
       return undefined;
   }
@@ -102,21 +109,25 @@ export const formatJournalLine = (line: JournalLine): string | undefined => {
     case 'fact':
       return formatLocalEvent(line.event, line.node);
     case 'refused':
-      return pc.red(
+      return styleText(
+        'red',
         `rejected${line.peer === undefined ? '' : ` ${line.peer}`}: ${line.reason}${remedyOf(line.code)}`,
       );
     case 'error':
-      return pc.red(line.message);
+      return styleText('red', line.message);
     case 'mode':
-      return pc.cyan(`control mode: ${formatMode(line)}`);
+      return styleText('cyan', `control mode: ${formatMode(line)}`);
     case 'timetable':
-      return pc.cyan(`the node's own timetable selects the plan ${line.plan.id}`);
+      return styleText('cyan', `the node's own timetable selects the plan ${line.plan.id}`);
     case 'alarm':
       if (line.alarm === 'ordersUnknown' && line.standing === 'raised' && line.reason)
-        return pc.red(line.reason);
+        return styleText('red', line.reason);
       // Other journal lines already report when any other alarm is raised or cleared.
       if (line.standing !== 'acknowledged') return undefined;
-      return pc.cyan(`${line.by} acknowledged ${line.about ?? line.node} (${line.alarm})`);
+      return styleText(
+        'cyan',
+        `${line.by} acknowledged ${line.about ?? line.node} (${line.alarm})`,
+      );
     default:
       return undefined;
   }
@@ -128,7 +139,7 @@ export const formatLogLine = (
   text: string,
 ): string => {
   const isNamed = stripVTControlCharacters(text).startsWith(`${node} `);
-  return `${pc.dim(formatLogTime(t))} ${pc.bold(node)} ${isNamed ? text.replace(`${node} `, '') : text}`;
+  return `${styleText('dim', formatLogTime(t))} ${styleText('bold', node)} ${isNamed ? text.replace(`${node} `, '') : text}`;
 };
 
 /**

@@ -2,7 +2,7 @@
  * Writes the lamp changes and diagnostics of `greenwave lamps` as JSON journal lines or as text.
  */
 
-import pc from 'picocolors';
+import { type InspectColor, styleText } from 'node:util';
 import { hostTimestamp } from '../../cabinet/host/host-clock.ts';
 import type { Report } from '../../cabinet/server.ts';
 import { LAMP_NAMES, type Lamp } from '../../protocol/cabinet/lamp.ts';
@@ -59,21 +59,21 @@ export const createJsonWriter = (print: (line: JournalLine) => void): LineWriter
   },
 });
 
-const LAMP_COLOURS: Record<Lamp, (text: string) => string> = {
-  red: pc.red,
-  redAmber: pc.yellow,
-  green: pc.green,
-  flashingGreen: pc.green,
-  greenPermissive: pc.green,
-  amber: pc.yellow,
-  flashingAmber: pc.yellow,
-  flashingRed: pc.red,
-  dark: pc.dim,
+const LAMP_COLOURS: Record<Lamp, InspectColor> = {
+  red: 'red',
+  redAmber: 'yellow',
+  green: 'green',
+  flashingGreen: 'green',
+  greenPermissive: 'green',
+  amber: 'yellow',
+  flashingAmber: 'yellow',
+  flashingRed: 'red',
+  dark: 'dim',
 };
 
 export const formatLamps = (lamps: Shown['lamps']): string =>
   Object.entries(lamps)
-    .map(([group, lamp]) => LAMP_COLOURS[lamp](`${group} ${LAMP_NAMES[lamp]}`))
+    .map(([group, lamp]) => styleText(LAMP_COLOURS[lamp], `${group} ${LAMP_NAMES[lamp]}`))
     .join('  ');
 
 export const createTextWriter = (
@@ -82,7 +82,9 @@ export const createTextWriter = (
 ): LineWriter => ({
   lamps: ({ t, intersection, lamps }) => {
     if (kind !== 'terminal') return;
-    print(`${pc.dim(formatLogTime(t))} ${pc.bold(intersection)}  ${formatLamps(lamps)}`);
+    print(
+      `${styleText('dim', formatLogTime(t))} ${styleText('bold', intersection)}  ${formatLamps(lamps)}`,
+    );
   },
   report: ({ kind, intersection = '', message }) => {
     printError(`${formatLogTime(hostTimestamp())} ${intersection}: ${kind}: ${message}`);

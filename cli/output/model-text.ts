@@ -1,6 +1,6 @@
 /** Formats the models, the progress and the results of `greenwave check`. */
 
-import pc from 'picocolors';
+import { styleText } from 'node:util';
 import { raftNameOf } from '../../protocol/cluster/raft-names.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 import {
@@ -21,7 +21,7 @@ export const formatModelTitle = ({
     ([name, most]) => `${most} ${name === 'letters' ? 'messages in flight' : name}`,
   );
   return [
-    `${pc.bold(name)}: ${title}`,
+    `${styleText('bold', name)}: ${title}`,
     `  bounds: ${most.join(', ')}`,
     ...limits.map(formatLimit),
   ].join('\n');
@@ -56,28 +56,30 @@ const LEGEND: readonly (readonly [RegExp, string])[] = [
 ];
 
 const formatLegend = (diagram: string): string[] =>
-  LEGEND.flatMap(([pattern, text]) => (pattern.test(diagram) ? pc.dim(`  ${text}`) : []));
+  LEGEND.flatMap(([pattern, text]) => (pattern.test(diagram) ? styleText('dim', `  ${text}`) : []));
 
 export const formatModelResult = (result: ModelResult): string => {
   const { verdict, states, transitions, depth, cpuSeconds, statesPerCpuSecond } = result;
   const figures =
     `${count(states)} states, ${count(transitions)} transitions, depth ${depth}, ` +
     `in ${cpuSeconds} CPU-seconds (${count(statesPerCpuSecond)} states per CPU-second)`;
-  const colour = isVerified(result) ? pc.green : pc.red;
+  const colour = isVerified(result) ? 'green' : 'red';
   const sometimes = Object.entries(result.sometimes).map(([condition, isReached]) =>
-    isReached ? `  reached: ${condition}` : pc.red(`  never reached: ${condition}`),
+    isReached ? `  reached: ${condition}` : styleText('red', `  never reached: ${condition}`),
   );
   const { known } = result;
   const matchesExpected = !known || (states === known.states && transitions === known.transitions);
   if (verdict === 'exhausted' && !matchesExpected) {
     const expected = `${count(known.states)} states and ${count(known.transitions)} transitions`;
-    sometimes.unshift(pc.yellow(`  expected ${expected}: a machine or the model has changed`));
+    sometimes.unshift(
+      styleText('yellow', `  expected ${expected}: a machine or the model has changed`),
+    );
   }
   // If the model checker found a counterexample, show it instead of the results of the reachability
   // checks.
   const { diagram } = result;
   const rest = diagram === undefined ? sometimes : ['', ...formatLegend(diagram), '', diagram];
-  return [colour(`  ${verdict}: ${figures}`), ...rest].join('\n');
+  return [styleText(colour, `  ${verdict}: ${figures}`), ...rest].join('\n');
 };
 
 /** `capped` has those of the `failed` models whose search has only reached the limit on states. */
@@ -86,14 +88,19 @@ export const formatCheckSummary = (
   capped: readonly string[],
 ): string => {
   if (failed.length === 0)
-    return pc.green(`${pluralise(models, 'model')} verified, ${count(states)} states explored`);
+    return styleText(
+      'green',
+      `${pluralise(models, 'model')} verified, ${count(states)} states explored`,
+    );
   const list = (names: readonly string[], outcome: string) =>
     names.length > 0
       ? [`${names.length} of ${pluralise(models, 'model')} ${outcome}: ${names.join(', ')}`]
       : [];
   const broken = failed.filter((name) => !capped.includes(name));
   return [
-    ...list(capped, 'not verified (state limit reached, no violation found)').map(pc.yellow),
-    ...list(broken, 'failed').map(pc.red),
+    ...list(capped, 'not verified (state limit reached, no violation found)').map((line) =>
+      styleText('yellow', line),
+    ),
+    ...list(broken, 'failed').map((line) => styleText('red', line)),
   ].join('\n');
 };

@@ -1,5 +1,5 @@
 /** Prints the journal of `greenwave ntcip` as text. */
-import pc from 'picocolors';
+import { styleText } from 'node:util';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { formatJournalLine, formatLogLine } from './journal-text.ts';
 
@@ -7,12 +7,14 @@ const formatNtcipLine = (line: JournalLine): string | undefined => {
   if (line.kind === 'alarm' && line.standing !== 'acknowledged') {
     const { standing, alarm, about = '', reason } = line;
     if (standing === 'ended') return `alarm ${alarm} ${about} cleared`;
-    return pc.red(`alarm ${alarm} ${about}${reason === undefined ? '' : `: ${reason}`}`);
+    return styleText('red', `alarm ${alarm} ${about}${reason === undefined ? '' : `: ${reason}`}`);
   }
   if (line.kind === 'state' && line.machine === 'steering') {
     const { value } = line;
     const cause = typeof value === 'object' && value !== null && Object.values(value).join();
-    return cause ? pc.yellow(`steering is suspended (${cause})`) : `control mode: ${value}`;
+    return cause
+      ? styleText('yellow', `steering is suspended (${cause})`)
+      : `control mode: ${value}`;
   }
   // The state of `steering` has already reported the mode.
   if (line.kind === 'mode') return undefined;

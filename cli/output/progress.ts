@@ -1,6 +1,6 @@
 /** Reports the progress of long-running work on standard error. */
 
-import pc from 'picocolors';
+import { styleText } from 'node:util';
 import type { ReportActivity } from '../../protocol/activity.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 
@@ -20,7 +20,7 @@ export const createProgressReporter = (): ((text: () => string) => void) => {
     const nowMs = performance.now();
     if (nowMs < dueMs) return;
     dueMs = nowMs + Math.max(INTERVAL_MS_MIN, INTERVAL_RATIO * (nowMs - startedMs));
-    printError(pc.dim(text()));
+    printError(styleText('dim', text()));
   };
 };
 

@@ -1,6 +1,6 @@
 /** Formats the summaries of `greenwave simulate`. */
 
-import pc from 'picocolors';
+import { styleText } from 'node:util';
 import type { CityTotals } from '../../gateways/city/scenarios/simulate-city.ts';
 import { formatTimeSpan } from '../../protocol/time-span.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
@@ -26,8 +26,12 @@ export const formatRunTotals = (total: RunTotals): string => {
   ].join('\n');
   const result =
     violations.length === 0
-      ? pc.green(`no violations; converged within ${total.settledSecondsMax} s of the last fault`)
-      : pc.red(
+      ? styleText(
+          'green',
+          `no violations; converged within ${total.settledSecondsMax} s of the last fault`,
+        )
+      : styleText(
+          'red',
           `${pluralise(violations.length, 'violation')}; failed seeds: ${total.failedSeeds.join(', ')}`,
         );
   return `${statistics}\n${result}`;
@@ -46,5 +50,5 @@ export const formatCityTotals = ({
     `${pluralise(districts, 'district')}, ${formatTimeSpan(virtualSeconds * 1000)} of virtual time`,
     `${pluralise(outages, 'server and link outage')}, ${pluralise(gatewayStarts, 'gateway start')}`,
     `${pluralise(events, 'event')} delivered to the control centre exactly once; ${pluralise(gaps, 'gap')} reported`,
-    ...problems.map((problem) => pc.red(problem)),
+    ...problems.map((problem) => styleText('red', problem)),
   ].join('\n');

@@ -1,6 +1,6 @@
 /** Formats the output of `greenwave status`. */
 
-import pc from 'picocolors';
+import { styleText } from 'node:util';
 import { formatNames, isPeerAlarm, isUrgent } from '../../protocol/alarm-rows.ts';
 import { summariseAlarms } from '../../protocol/cluster/alarm-summary.ts';
 import { nameRole } from '../../protocol/cluster/raft-names.ts';
@@ -107,7 +107,7 @@ export const formatStatusSummary = (status: DistrictStatus): string[] => {
     ...(lost.size > 0 ? [`${formatNames([...lost])} unreachable`] : []),
     `alarms: ${[...new Set(alarms.map(({ alarm }) => alarm))].join(', ')}`,
   ];
-  return [pc.bold(`Summary: ${parts.join('; ')}`)];
+  return [styleText('bold', `Summary: ${parts.join('; ')}`)];
 };
 
 /**
@@ -136,7 +136,11 @@ const formatClusterTables = (
   const formatLostNode = (node: string, district: string | null) => {
     const known = district === localDistrict.name ? localDistrict.intersections : [];
     const intersection = known.find((one) => nodesOf(one).includes(node))?.id ?? null;
-    return [node, formatIntersectionCell({ intersection, district }), pc.red('unreachable')];
+    return [
+      node,
+      formatIntersectionCell({ intersection, district }),
+      styleText('red', 'unreachable'),
+    ];
   };
   const tables = groups
     .map((one) => {
@@ -257,7 +261,7 @@ const formatAlarms = (
     const subjectsOf = (kind: string) =>
       formatNames(alarms.flatMap(({ alarm, about }) => (alarm === kind && about) || []));
     const titles = kinds.map((kind) =>
-      `${isUrgent(kind) ? pc.red(kind) : kind} ${subjectsOf(kind)}`.trimEnd(),
+      `${isUrgent(kind) ? styleText('red', kind) : kind} ${subjectsOf(kind)}`.trimEnd(),
     );
     const isAboutPeer = isPeerAlarm(first.alarm);
     const details = [

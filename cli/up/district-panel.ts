@@ -2,8 +2,7 @@
  * Lays out the live panel of `greenwave up` for the size of the terminal. The addresses appear
  * until the run ends; the table gives up columns and nodes to fit.
  */
-import { stripVTControlCharacters } from 'node:util';
-import pc from 'picocolors';
+import { stripVTControlCharacters, styleText } from 'node:util';
 import widthOf from 'string-width';
 import { LAMP_NAMES, type Lamp } from '../../protocol/cabinet/lamp.ts';
 import { nameRole } from '../../protocol/cluster/raft-names.ts';
@@ -22,15 +21,15 @@ const TABLE_ROWS_MIN = 3;
 
 /** Symbol for each lamp state. The shapes differ as well as the colours, for colour-blind users. */
 const LAMP_SYMBOLS: Record<Lamp, string> = {
-  red: pc.red('■'),
-  redAmber: pc.yellow('◪'),
-  green: pc.green('●'),
-  flashingGreen: pc.green('◐'),
-  greenPermissive: pc.green('○'),
-  amber: pc.yellow('▲'),
-  flashingAmber: pc.yellow('△'),
-  flashingRed: pc.red('□'),
-  dark: pc.dim('·'),
+  red: styleText('red', '■'),
+  redAmber: styleText('yellow', '◪'),
+  green: styleText('green', '●'),
+  flashingGreen: styleText('green', '◐'),
+  greenPermissive: styleText('green', '○'),
+  amber: styleText('yellow', '▲'),
+  flashingAmber: styleText('yellow', '△'),
+  flashingRed: styleText('red', '□'),
+  dark: styleText('dim', '·'),
 };
 
 const truncate = (text: string, columns: number): string =>
@@ -39,14 +38,14 @@ const truncate = (text: string, columns: number): string =>
 const formatRole = (node: NodeView): string => {
   const role = isRunning(node) ? roleOf(node) : '';
   const isLearner = node.voters?.includes(node.node) === false;
-  return role === 'leader' ? pc.cyan(role) : nameRole(role, { isLearner });
+  return role === 'leader' ? styleText('cyan', role) : nameRole(role, { isLearner });
 };
 
 /** Returns nothing for a node that has not been started yet. */
 const formatProcess = (node: NodeView): string => {
   if (isRunning(node)) return `${node.pid}`;
   if (node.standing !== 'down') return '';
-  return node.hasStopped ? 'stopped' : pc.red('down');
+  return node.hasStopped ? 'stopped' : styleText('red', 'down');
 };
 
 const COLUMNS = {
@@ -90,7 +89,8 @@ export const formatTraffic = ({ traffic }: TerminalState): string => {
   const { perHour, inside, queue, outside, delayS } = traffic;
   const delayText = delayS === undefined ? '' : `, ${Math.round(delayS)} s mean delay`;
   const outsideText = outside > 0 ? `, ${outside} waiting to enter` : '';
-  return pc.dim(
+  return styleText(
+    'dim',
     `${pluralise(inside, 'vehicle')}, ${queue} queued${outsideText}${delayText} (${perHour} per hour)`,
   );
 };
@@ -126,9 +126,11 @@ export class DistrictPanel {
       return kept;
     };
     const wait = state.describeWait();
-    const waiting = reserve(wait === undefined ? [] : wrapLines(pc.yellow(wait), columns));
+    const waiting = reserve(
+      wait === undefined ? [] : wrapLines(styleText('yellow', wait), columns),
+    );
     const alarms = reserve(this.#formatAlarms());
-    const title = reserve([`${pc.bold(state.district.name)}  ${formatTraffic(state)}`]);
+    const title = reserve([`${styleText('bold', state.district.name)}  ${formatTraffic(state)}`]);
     const legend = reserve(this.#formatLegend(columns));
     const table = this.#formatTable({ columns, rows: TABLE_ROWS_MIN + freeRows });
     const lines = [...title, ...table, ...legend, ...alarms, ...waiting];
@@ -139,7 +141,7 @@ export class DistrictPanel {
     const texts = this.#state.listAlarms().map(({ text }) => `Alarm: ${text}`);
     const omitted = texts.length - ALARM_ROWS_MAX;
     const rest = omitted > 0 ? [`and ${omitted} more; see "greenwave status"`] : [];
-    return [...texts.slice(0, ALARM_ROWS_MAX), ...rest].map((text) => pc.yellow(text));
+    return [...texts.slice(0, ALARM_ROWS_MAX), ...rest].map((text) => styleText('yellow', text));
   }
 
   #formatLegend(columns: number): string[] {
@@ -148,7 +150,7 @@ export class DistrictPanel {
     const lines: string[] = [];
     for (const [lamp, symbol] of Object.entries(LAMP_SYMBOLS) as [Lamp, string][]) {
       if (!this.#seenLamps.has(lamp)) continue;
-      const item = `${symbol} ${pc.dim(LAMP_NAMES[lamp])}`;
+      const item = `${symbol} ${styleText('dim', LAMP_NAMES[lamp])}`;
       const last = lines.at(-1);
       if (last === undefined || widthOf(last + GAP + item) > columns) lines.push(item);
       else lines[lines.length - 1] = last + GAP + item;
@@ -171,7 +173,7 @@ export class DistrictPanel {
       if (width > columns) kept = kept.filter((column) => column !== optional);
     }
     const lines = formatTable(
-      kept.map((column) => pc.bold(column)),
+      kept.map((column) => styleText('bold', column)),
       shown.map((node) => kept.map((column) => formatCell(node, column))),
       {
         // A node must take one row, so the panel omits columns and cuts lines instead of wrapping.
@@ -181,7 +183,7 @@ export class DistrictPanel {
       },
     ).split('\n');
     const omitted = nodes.length - shown.length;
-    const rest = omitted > 0 ? [pc.dim(`and ${pluralise(omitted, 'more node')}`)] : [];
+    const rest = omitted > 0 ? [styleText('dim', `and ${pluralise(omitted, 'more node')}`)] : [];
     return [...lines, ...rest].slice(0, Math.max(0, rows));
   }
 }

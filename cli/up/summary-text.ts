@@ -1,6 +1,6 @@
 /** Formats the last lines of `greenwave up`: its figures, what happened, and whether it was safe. */
 
-import pc from 'picocolors';
+import { styleText } from 'node:util';
 import { pluralise } from '../../runtime/pluralise.ts';
 import { joinWithAnd } from '../../visualizer/model/wording.ts';
 import { formatLogLine, formatLogTime } from '../output/journal-text.ts';
@@ -29,7 +29,7 @@ const formatIncidents = (incidents: readonly Incident[]): string => {
 const formatErrors = ({ errors, omittedErrorCount }: HistorySummary): string[] => [
   ...errors.map(({ line, count }) => {
     const [message = ''] = line.message.split('\n');
-    return `${pc.red('Error:')} ${formatLogLine(line, message + formatRepeats(count))}`;
+    return `${styleText('red', 'Error:')} ${formatLogLine(line, message + formatRepeats(count))}`;
   }),
   ...(omittedErrorCount > 0
     ? [`The log above has ${pluralise(omittedErrorCount, 'more error')}.`]
@@ -39,7 +39,7 @@ const formatErrors = ({ errors, omittedErrorCount }: HistorySummary): string[] =
 const formatHistory = (history: HistorySummary): string[] => {
   const { incidents } = history;
   const lines = [
-    ...(incidents.length > 0 ? [pc.yellow(formatIncidents(incidents))] : []),
+    ...(incidents.length > 0 ? [styleText('yellow', formatIncidents(incidents))] : []),
     ...formatErrors(history),
   ];
   return lines.length > 0 ? lines : ['No node failed, and no error was reported.'];
@@ -58,13 +58,15 @@ export const formatSummary = (summary: RunSummary, history: HistorySummary): str
   const isChecked = summary.unsafe.length > 0 || lampLines > 0;
   const leaderText = leader ? `last leader ${leader} in term ${term}` : 'no leader';
   const safetyText = !isChecked
-    ? pc.yellow(
+    ? styleText(
+        'yellow',
         `No lamp was lit within ${seconds} s, so safety could not be ` +
           'checked. Run for longer, for example with --for 60.',
       )
     : summary.unsafe.length === 0
-      ? pc.green('No safety violations.')
-      : pc.red(
+      ? styleText('green', 'No safety violations.')
+      : styleText(
+          'red',
           [
             `${pluralise(summary.unsafe.length, 'safety violation')}:`,
             ...summary.unsafe.map(
@@ -80,7 +82,7 @@ export const formatSummary = (summary: RunSummary, history: HistorySummary): str
     ...(summary.traffic ? [formatTraffic(summary.traffic)] : []),
     ...formatHistory(history),
     ...(isChecked && nodes > 1 && largestView < 2
-      ? [pc.yellow('The nodes did not discover each other.')]
+      ? [styleText('yellow', 'The nodes did not discover each other.')]
       : []),
     safetyText,
   ].join('\n');

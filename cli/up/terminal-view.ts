@@ -3,7 +3,7 @@
  * lines if the output is not a terminal.
  */
 
-import pc from 'picocolors';
+import { styleText } from 'node:util';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 import {
@@ -63,11 +63,11 @@ const createPlainView = (state: TerminalState, print: (line: string) => void): T
       if (text !== undefined) print(text);
       if (line.kind === 'traffic' && isApart(line.t, trafficMs, TRAFFIC_INTERVAL_MS)) {
         trafficMs = line.t;
-        print(`${pc.dim(formatLogTime(line.t))} ${formatTraffic(state)}`);
+        print(`${styleText('dim', formatLogTime(line.t))} ${formatTraffic(state)}`);
       }
       const isConverged = state.isConverged();
       if (isConverged && !wasConverged)
-        print(pc.green(`${pc.bold('all')} ${formatConvergence(state)}`));
+        print(styleText('green', `${styleText('bold', 'all')} ${formatConvergence(state)}`));
       wasConverged = isConverged;
       const wait = state.describeWait();
       if (wait !== lastWait) print(wait ?? WAIT_ENDED);

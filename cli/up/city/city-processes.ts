@@ -84,7 +84,7 @@ export class CityProcesses {
       env: {
         ...supervisedEnvironment(),
         XDG_STATE_HOME: join(this.folder, 'state'),
-        NO_COLOR: '1',
+        FORCE_COLOR: '0',
       },
       ...WITHOUT_CTRL_C,
     });
