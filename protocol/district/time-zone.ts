@@ -1,6 +1,9 @@
 /**
  * Validates time zone names, and reads their UTC offsets. `Intl` has the rules of every IANA time
  * zone, including daylight saving time, so a district file needs only the name.
+ *
+ * Rejected alternative: Temporal. It refuses names that district files may have, such as `PST`, and
+ * takes the host's zone for UTC if `TZ` is a path or an offset.
  */
 import type { Problem } from '../assert.ts';
 import type { Timetable } from './plan-timetable.ts';

@@ -3,6 +3,7 @@
  * district's time zone.
  */
 import { createLocalTimeConverter, realClock } from '../../actors/bus/clock.ts';
+import { findClockChange, findZoneMs } from '../../actors/bus/schedule-time.ts';
 import { CLOCK_TOLERANCE_MS } from '../../protocol/cluster/time-base.ts';
 import { forcedMsMax } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
@@ -36,36 +37,24 @@ export const findNextOccurrence = (
 ): number => {
   const localTime = createLocalTimeConverter(timeZone);
   const label = `${date === undefined ? '' : `${date} `}${formatTimeOfDay(minute)}`;
-  const firstMs = Math.ceil((nowMs + 1) / MINUTE_MS) * MINUTE_MS;
-  /** Returns the minutes from the local time at `ms` to the next occurrence of the requested one. */
-  const countMinutesLeft = (ms: number) => {
-    const local = localTime(ms);
-    const days =
-      date === undefined
-        ? Number(local.minute > minute)
-        : (Date.parse(date) - Date.parse(local.date)) / DAY_MS;
-    return days * 1440 + minute - local.minute;
-  };
-  const startMs = date === undefined ? firstMs : Math.max(firstMs, Date.parse(date) - DAY_MS);
-  if (startMs - nowMs > DAYS_MAX * DAY_MS) {
+  const dayMs = Date.parse(date ?? localTime(nowMs).date);
+  if (dayMs - DAY_MS - nowMs > DAYS_MAX * DAY_MS) {
     throw new OperatorError(`${label} is more than a year in the future`);
   }
-  // No zone is more than a day from UTC, so a time that has not passed occurs within this window.
-  let leftMinutes = countMinutesLeft(startMs - MINUTE_MS);
-  for (let ms = startMs; ms < startMs + 3 * DAY_MS; ms += MINUTE_MS) {
-    const before = leftMinutes;
-    leftMinutes = countMinutesLeft(ms);
-    if (leftMinutes === 0) return ms;
-    // The clocks have gone forward past the time, which is now over, or almost a day away.
-    const isSkipped =
-      date === undefined
-        ? before > 0 && before < 720 && leftMinutes > before + 720
-        : before > 0 && leftMinutes < 0;
-    if (!isSkipped) continue;
-    const next = formatTimeOfDay(localTime(ms).minute);
-    throw new OperatorError(
-      `${label} is skipped by a clock change, in which the clocks go forward to ${next}: choose another time, or use --for`,
-    );
+  for (const days of date === undefined ? [0, 1] : [0]) {
+    const localMs = dayMs + days * DAY_MS + minute * MINUTE_MS;
+    const toUtcMs = (nearMs: number) => localMs - findZoneMs(localTime, nearMs);
+    // These differ around a clock change. Both occur in a repeated hour, and neither in a skipped one.
+    const [beforeMs, afterMs] = [toUtcMs(localMs - DAY_MS), toUtcMs(localMs + DAY_MS)];
+    const nextMs = [beforeMs, afterMs].find((ms) => ms > nowMs && toUtcMs(ms) === ms);
+    if (nextMs !== undefined) return nextMs;
+    const change = findClockChange(localTime, beforeMs);
+    if (change && change.atMs > nowMs) {
+      const next = formatTimeOfDay(localTime(change.atMs).minute);
+      throw new OperatorError(
+        `${label} is skipped by a clock change, in which the clocks go forward to ${next}: choose another time, or use --for`,
+      );
+    }
   }
   throw new OperatorError(`${label} is in the past`);
 };

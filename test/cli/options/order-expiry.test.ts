@@ -60,6 +60,12 @@ describe('nextTime', () => {
       '2026-10-25T00:30:00Z',
     ],
     [
+      'returns the second occurrence of a repeated time once the first has passed',
+      '02:30',
+      '2026-10-25T00:45:00Z',
+      '2026-10-25T01:30:00Z',
+    ],
+    [
       'returns the next day once a clock change has skipped the time',
       '02:30',
       '2027-03-28T01:00:00Z',

@@ -25,12 +25,12 @@ export const readClock = (timeZone: string, unixMs: number): string => {
 
 /** Returns the minute by which a schedule goes. It stands still while the clocks repeat an hour. */
 const readScheduleMinute = (timeZone: string, unixMs: number): string => {
-  const readBefore = (minutes: number) =>
-    readClock(timeZone, unixMs - minutes * 60_000).slice(0, 5);
-  const now = readBefore(0);
-  const repeatedMinutes = [30, 60].find((minutes) => readBefore(minutes) === now) ?? 0;
-  const passed = Array.from({ length: repeatedMinutes }, (_, k) => readBefore(k + 1));
-  return passed.sort().at(-1) ?? now;
+  const zoned = Temporal.Instant.fromEpochMilliseconds(Math.floor(unixMs)).toZonedDateTimeISO(
+    timeZone,
+  );
+  const isRepeated = !zoned.equals(zoned.toPlainDateTime().toZonedDateTime(timeZone));
+  const change = isRepeated && zoned.add({ milliseconds: 1 }).getTimeZoneTransition('previous');
+  return readClock(timeZone, change ? change.epochMilliseconds - 1 : unixMs).slice(0, 5);
 };
 
 /** The plans within and outside a daily period. Without one, no plan is due. */
