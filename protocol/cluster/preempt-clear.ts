@@ -3,7 +3,8 @@
  * this form, signatures cover it, and the previous release decodes no other.
  *
  * - `alarm.acknowledge` records an operator's acknowledgement, so that it appears in the history.
- * - `merge.step` records a step of a merge in a cluster without registers. Only stored logs contain it.
+ * - `merge.step` records a step of a merge in a cluster without registers. Only stored logs
+ *   contain it.
  *
  * `./decoded-command.ts` tells them apart.
  */
