@@ -1,11 +1,4 @@
-/** Operations on maps and objects that the standard library lacks. */
-
-/** Appends an item to the list under `key`, in place. */
-export const appendTo = <Key, Item>(lists: Map<Key, Item[]>, key: Key, item: Item): void => {
-  const list = lists.get(key);
-  if (list) list.push(item);
-  else lists.set(key, [item]);
-};
+/** Operations on objects that the standard library lacks. */
 
 /** Like `Omit`, but keeps the members of a union apart. */
 type Without<Value, Key extends PropertyKey> = Value extends unknown ? Omit<Value, Key> : never;

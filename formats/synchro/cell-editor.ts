@@ -1,7 +1,6 @@
 /** Changes single cells in the text of a UTDF file, in its own number format, and nothing else. */
 
 import { assert } from '../../protocol/assert.ts';
-import { appendTo } from '../../protocol/collections.ts';
 import { formatCsvLine } from '../csv/csv-text.ts';
 import { splitRecord } from '../csv/records.ts';
 import type { Row } from './utdf/records.ts';
@@ -54,7 +53,9 @@ export const createCellEditor = (text: string, tables: Tables) => {
       const cells = columns.map((column, k) =>
         OWNER_COLUMNS.includes(column) ? (fields[k] ?? '') : format(values.get(column)),
       );
-      appendTo(added, at, cells.with(columns.indexOf('recordname'), record).join(separator));
+      added
+        .getOrInsert(at, [])
+        .push(cells.with(columns.indexOf('recordname'), record).join(separator));
     },
     toText: (): string =>
       parts.map((part, at) => [part, ...(added.get(at) ?? [])].join(lineBreak)).join(''),

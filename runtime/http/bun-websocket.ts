@@ -39,8 +39,10 @@ export class BunWebSocket {
   readonly #unconfirmed = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
 
   constructor(url: URL, { headers, accepts, onOpen, onClose }: SendingOptions) {
-    const worker = workers.get(url.href) ?? new Worker(WORKER_SOURCE, { eval: true });
-    workers.set(url.href, worker);
+    const worker = workers.getOrInsertComputed(
+      url.href,
+      () => new Worker(WORKER_SOURCE, { eval: true }),
+    );
     this.#worker = worker;
     // A program that ends at once must still receive the greeting.
     const linger = setTimeout(() => {}, LINGER_MS);

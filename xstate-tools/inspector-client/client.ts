@@ -137,8 +137,7 @@ export const connectInspector = (options: InspectorOptions, platform: Platform):
   const { redact = [] } = options;
   if (!Array.isArray(redact) || redact.some((name) => typeof name !== 'string'))
     throw new TypeError("the inspector's redact is no list of names; give one such as ['token']");
-  const client = clients.get(url.href) ?? openClient(url, platform);
-  clients.set(url.href, client);
+  const client = clients.getOrInsertComputed(url.href, () => openClient(url, platform));
   client.reporter.redact(redact);
   return client.inspect;
 };

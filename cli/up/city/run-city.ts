@@ -46,10 +46,7 @@ export const runCity = async (file: string, options: CityOptions): Promise<numbe
   let centre: ChildProcess | undefined;
   let failure: string | undefined;
   let exitCode = 0;
-  let stop = () => {};
-  const stopped = new Promise<void>((resolve) => {
-    stop = resolve;
-  });
+  const { promise: stopped, resolve: stop } = Promise.withResolvers<void>();
   onStopSignal(stop);
   const processes = new CityProcesses((child, message) => {
     if (districts.has(child)) exitCode = 1;

@@ -4,7 +4,6 @@
  * lines and columns, and any letter case.
  */
 
-import { appendTo } from '../../../protocol/collections.ts';
 import { normaliseName } from '../../csv/column-names.ts';
 import type { CreateLineError, ReportLine } from '../../csv/lines.ts';
 import { assertSingleRow, type CsvRecord, readRecords, splitRecords } from '../../csv/records.ts';
@@ -281,7 +280,7 @@ class Table {
     if (this.#columns[this.#firstColumn] === 'intid') this.rows.set(node, row);
     else {
       const plan = row.get('planid');
-      appendTo(this.#records, plan, { node, name, row });
+      this.#records.getOrInsert(plan, []).push({ node, name, row });
     }
   }
 
