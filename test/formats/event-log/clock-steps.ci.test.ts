@@ -119,6 +119,16 @@ describe.each<[string, Period[]]>([
   });
 });
 
+test('an Econolite file grows with the log, but loses no event without --force', async () => {
+  const start = '2026-05-12T08:00';
+  const { folder, log, read } = createLog([[start, 40]]);
+  const options = { folder: join(folder, 'dat'), since: Number.NEGATIVE_INFINITY };
+  await writeEconolite(createLog([[start, 20]]).log, options);
+  await writeEconolite(log, options);
+  const since = (await read()).at(-1)?.at ?? 0;
+  await expect(writeEconolite(log, { ...options, since })).rejects.toThrow('add --force');
+});
+
 test('a poller misses no event at the end of daylight saving time', async () => {
   const start = '2026-10-24T23:30';
   const { log, count } = createLog([[start, 180]]);
