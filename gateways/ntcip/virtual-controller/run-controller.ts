@@ -49,7 +49,7 @@ export const runController = async (
   stack.defer(agent.close);
   const folder = stack.use(mkdtempDisposableSync(join(tmpdir(), 'greenwave-controller-')));
   const traffic = await startTraffic(controller, options, folder.path);
-  stack.defer(() => traffic.close?.());
+  stack.defer(async () => void (await traffic.close?.()));
   const log = options.eventLog === undefined ? undefined : openLog(options.eventLog);
   if (log !== undefined) stack.defer(() => closeSync(log));
   const [startMs, toLocal] = [Date.now(), createLocalTimeConverter()];

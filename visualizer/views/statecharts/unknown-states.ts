@@ -24,7 +24,7 @@ export const createEmptyChart = (name: string): Chart => ({
 
 export const findUnknownPaths = ({ root }: Chart, paths: Iterable<string>): string[] => {
   const known = new Set(flattenStates(root).map(({ path }) => path));
-  return [...paths.difference(known)];
+  return [...paths].filter((path) => !known.has(path));
 };
 
 export const addUnknownStates = (chart: Chart, paths: readonly string[]): Chart =>
