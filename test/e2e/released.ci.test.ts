@@ -3,7 +3,7 @@
  * work with the built package.
  */
 
-import { execFile } from 'node:child_process';
+import { execFile, execFileSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -25,16 +25,27 @@ afterEach(() => sandbox.clear());
 const runNode = async (...args: string[]) =>
   (await promisify(execFile)(process.execPath, args)).stdout;
 
+/** Runs a program of a release in a project that has installed this one. */
+const runReleased = (release: string, name: string, argument: string) => {
+  const modules = sandbox.path('node_modules');
+  mkdirSync(modules);
+  symlinkSync(ROOT, join(modules, 'greenwave'));
+  symlinkSync(join(ROOT, 'node_modules/xstate'), join(modules, 'xstate'));
+  copyFileSync(releasedFile(release, name), sandbox.path(name));
+  return runNode(sandbox.path(name), argument);
+};
+
 describe('earlier releases', () => {
   test('a program written against the previous release runs', async () => {
-    const modules = sandbox.path('node_modules');
-    mkdirSync(modules);
-    symlinkSync(ROOT, join(modules, 'greenwave'));
-    symlinkSync(join(ROOT, 'node_modules/xstate'), join(modules, 'xstate'));
-    const program = sandbox.path('client.mjs');
-    copyFileSync(releasedFile(PREVIOUS_RELEASE.commit, 'client.mjs'), program);
-    const output = await runNode(program, releasedFile(PREVIOUS_RELEASE.commit, 'arterial.json'));
+    const { commit } = PREVIOUS_RELEASE;
+    const output = await runReleased(commit, 'client.mjs', releasedFile(commit, 'arterial.json'));
     expect(output).toMatch(/^ran: \d+ changes of lamps/);
+  });
+
+  test('a replicated actor resumes from the stores of abded2e with its whole state', async () => {
+    execFileSync('tar', ['xzf', releasedFile('abded2e', 'actor-store.tgz'), '-C', sandbox.folder]);
+    const output = await runReleased('abded2e', 'actor.mjs', sandbox.path('actor-store'));
+    expect(output).toMatch(/^ran: the context, the deadline/);
   });
 
   test('the bundled district resumes from the stores of 98450e7 with its plan', async () => {
