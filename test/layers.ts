@@ -94,7 +94,7 @@ export const EVENT_SCHEMAS = [
  * holds the cluster's timeouts.
  */
 export const CLUSTER_IMPORTS =
-  /^(machines\/(collections|cluster\/(consensus|keys|membership))\/|protocol\/(assert|digest|schema|typebox|district\/timing|cluster\/(cluster-name|event|incarnation|key-records|log-commands|membership-messages|messages|quiet-feature|reason-codes|requests|required-features|timing-change))\.ts$)/;
+  /^(machines\/(collections|cluster\/(consensus|keys|membership))\/|protocol\/(assert|digest|schema|typebox|district\/timing|cluster\/(cluster-name|event|incarnation|key-records|log-commands|membership-messages|messages|reason-codes|requests|required-features|timing-change))\.ts$)/;
 
 /** The only modules through which `machines/cluster/` reaches the district. Its README names them. */
 export const DISTRICT_PORTS = [

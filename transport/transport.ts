@@ -86,11 +86,8 @@ export interface Transport {
   open(handlers: Handlers): Promise<Port>;
 }
 
-/** Decides whether a peer needs a broadcast. `isQuiet` says whether it has the feature `quiet`. */
-export type RecipientFilter = (peer: {
-  readonly address: Address;
-  readonly isQuiet: boolean;
-}) => boolean;
+/** Decides whether a peer needs a broadcast. */
+export type RecipientFilter = (peer: { readonly address: Address }) => boolean;
 
 /**
  * A node's endpoint on the network. Delivery failures are reported through the handlers. The send

@@ -24,7 +24,7 @@ export const announcement = {
   from: 'any node or observer',
   to: 'every node',
   via: 'all',
-  when: 'Sent every `joinAnnounceMs` while the node is joining, and every `announceMs` afterwards. Also sent in response to an announcement that has `asks` set. In a cluster of more than 16 nodes, each node announces less often, so that the whole cluster sends four announcements per `announceMs`. With seed peers, a node that has a leader soon sends the quiet members of its membership list only every 64th, unless the announcement changes or a member names another leader.',
+  when: 'Sent every `joinAnnounceMs` while the node is joining, and every `announceMs` afterwards. Also sent in response to an announcement that has `asks` set. In a cluster of more than 16 nodes, each node announces less often, so that the whole cluster sends four announcements per `announceMs`. With seed peers, a node that has a leader soon sends the members of its membership list only every 64th, unless the announcement changes or a member names another leader.',
   payload: Type.Object({
     district,
     host,
@@ -41,7 +41,7 @@ export const announcement = {
     ),
     features: optional(
       featuresSchema,
-      'Features that the node supports. A member must list all required ones. An observer lists at most `quiet`.',
+      'Features that the node supports. A member must list all required ones.',
     ),
     contract: required(digest, 'Digest of the cluster configuration (`timing` and `discovery`).'),
     former: optional(

@@ -12,13 +12,5 @@ interface DescriptionFeature {
   readonly isUsedBy: (intersection: Intersection) => boolean;
 }
 
-export const DESCRIPTION_FEATURES: readonly DescriptionFeature[] = [
-  {
-    name: 'ringSettings',
-    description: 'the fields hasRings, singleEntry, stopLineDetector and advanceDetector',
-    isUsedBy: ({ hasRings, groups, lanes = [] }) =>
-      hasRings !== undefined ||
-      groups.some(({ singleEntry }) => singleEntry !== undefined) ||
-      lanes.some((lane) => lane.stopLineDetector ?? lane.advanceDetector),
-  },
-];
+/** Every field of this release is covered by the required features. */
+export const DESCRIPTION_FEATURES: readonly DescriptionFeature[] = [];

@@ -36,7 +36,7 @@ export const detectorMessages = {
     from: 'a node in a cluster of more than 16 nodes',
     to: 'the peers that monitor the sender, one at a time in round-robin order',
     via: 'one',
-    when: 'Sent every `beatMs`. With seed peers, an observer without a leader also sends it as a datagram to the quiet nodes of a smaller cluster, which then send it their heartbeats.',
+    when: 'Sent every `beatMs`. With seed peers, an observer without a leader also sends it as a datagram to the nodes of a smaller cluster, which then send it their heartbeats.',
     payload: Type.Object({}),
   },
   /**

@@ -20,12 +20,10 @@ import { listMemberFeatures, traitsOf } from './command-traits.ts';
 import { decodeCommand } from './decoded-command.ts';
 import { DESCRIPTION_FEATURES } from './description-features.ts';
 import type { Command, CommandRecord, Entry, Member, State } from './log-commands.ts';
-import { QUIET_FEATURE } from './quiet-feature.ts';
 import { isOutdatedNode, listMissingFeatures, REQUIRED_FEATURES } from './required-features.ts';
 import { isVacant } from './roster.ts';
 
-export type NodeFeature =
-  (typeof REQUIRED_FEATURES)[number] | CabinetNeed['feature'] | typeof QUIET_FEATURE;
+export type NodeFeature = (typeof REQUIRED_FEATURES)[number] | CabinetNeed['feature'];
 
 /** The features of this release. */
 export const NODE_FEATURES: readonly string[] = [
@@ -33,7 +31,6 @@ export const NODE_FEATURES: readonly string[] = [
   ...Object.keys(CABINET_FEATURES),
   ...new Set(listMemberFeatures().map(({ name }) => name)),
   ...DESCRIPTION_FEATURES.map(({ name }) => name),
-  QUIET_FEATURE,
 ];
 
 /** Maximum number of nodes or features that one message names. */
@@ -44,7 +41,7 @@ export const listOutdatedNodes = ({ members }: State): string[] =>
   members.filter((member) => !isVacant(member) && isOutdatedNode(member)).map(({ node }) => node);
 
 export const OUTDATED_REMEDY =
-  'upgrade to Greenwave 0.10.0 or later; another implementation must list the features, as docs/reference/protocol.md describes';
+  'upgrade to Greenwave 0.11.0 or later; another implementation must list the features, as docs/reference/protocol.md describes';
 
 /** Returns the reason to refuse the admission of an outdated node. */
 export const findMissingFeatures = (joining: Member): string[] => {

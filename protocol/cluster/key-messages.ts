@@ -55,7 +55,7 @@ export const keyMessages = {
     from: 'any node that has authentication keys',
     to: 'every node',
     via: 'all',
-    when: 'Sent within 100 ms of a node’s first `wire.challenge`, and within 2 s of a repeated one. One response covers all challenges received in that time. The node then repeats its announcement. With seed peers, both skip the quiet processes of other hosts.',
+    when: 'Sent within 100 ms of a node’s first `wire.challenge`, and within 2 s of a repeated one. One response covers all challenges received in that time. The node then repeats its announcement. With seed peers, both skip the processes of other hosts.',
     payload: Type.Object({
       district,
       nonces: required(
@@ -77,7 +77,7 @@ export const keyMessages = {
     from: 'any node or observer that has keys',
     to: 'every node and observer',
     via: 'all',
-    when: 'Sent in response to `keys.ask`. Once the sender knows a root, also sent when its records change, and after 1.5 to 2 s without an equal report from anyone. With seed peers, that repetition sets `asks`, and goes only to the known quiet processes that have not reported the same digest.',
+    when: 'Sent in response to `keys.ask`. Once the sender knows a root, also sent when its records change, and after 1.5 to 2 s without an equal report from anyone. With seed peers, that repetition sets `asks`, and goes only to the known processes that have not reported the same digest.',
     payload: Type.Object({
       district,
       host,

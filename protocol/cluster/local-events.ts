@@ -390,8 +390,6 @@ export const facts = {
     peerIncarnation: count,
     store: nameSchema,
     ...addressFields,
-    /** True if the peer is known to be quiet. The event is repeated if that is learned later. */
-    isQuiet: Type.Optional(Type.Boolean()),
   }),
   /** A peer was removed from this node's membership list. */
   'membership.left': Type.Object({

@@ -126,7 +126,7 @@ export const membershipMessages = {
   },
   'membership.compare': {
     scope: 'group',
-    from: 'a node whose membership list differs from the leader’s, or such an observer if the leader is quiet',
+    from: 'a node or an observer whose membership list differs from the leader’s',
     to: 'the leader',
     via: 'one',
     when: 'Sent when the membership checksum (`view`) in the leader’s heartbeats has differed from the node’s own checksum for at least `retryMs`.',
@@ -160,7 +160,7 @@ export const membershipMessages = {
           }),
           { maxItems: VIEW_MAX },
         ),
-        'All nodes in this bucket of the leader’s membership list. `isQuiet` is set if a node has announced the feature `quiet`.',
+        'All nodes in this bucket of the leader’s membership list. `isQuiet` is always true.',
       ),
     }),
   },

@@ -38,7 +38,11 @@ export const stateTransferVersionSchema = Type.Object({
 export type StateTransferVersion = Static<typeof stateTransferVersionSchema>;
 
 const receiptSchema = Type.Object(
-  { group, ...stateTransferVersionSchema.properties, items: Type.Array(stateDigestSchema) },
+  {
+    group,
+    ...stateTransferVersionSchema.properties,
+    items: Type.Optional(Type.Array(stateDigestSchema)),
+  },
   {
     description:
       'The latest state transfer, with or without files, that was taken over from another cluster. Nothing reads `items`.',

@@ -12,17 +12,12 @@ export type Recipient = string | { host: string; port: number };
 /** A recipient, or every process on a host. */
 type Listener = Recipient | { host: string };
 
-/**
- * Limits the copies of a routine broadcast (`quiet-feature.ts`). Processes that are not quiet still
- * receive it, and on multicast everybody does.
- */
+/** Limits the copies of a routine broadcast with seed peers. On multicast, everybody receives it. */
 export interface Audience {
-  /** The only quiet processes that need the message. */
+  /** The only processes that need the message. */
   neededBy?: readonly Listener[];
-  /** The quiet processes that would learn nothing from the message. */
+  /** The processes that would learn nothing from the message. */
   knownTo?: readonly Listener[];
-  /** True if only quiet processes understand the message, so that the others are skipped. */
-  isForQuiet?: boolean;
 }
 
 /**

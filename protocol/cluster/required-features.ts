@@ -1,7 +1,7 @@
 /**
- * The features that every member has, which are those of release 0.10.0. The leader refuses the
+ * The features that every member has, which are those of release 0.11.0. The leader refuses the
  * admission of a node that lacks one, so no other rule asks for them. Nodes still announce their
- * names, because 0.10.0 reads them. A node that lacks one is *outdated*. It can be on the roster only
+ * names, because 0.11.0 reads them. A node that lacks one is *outdated*. It can be on the roster only
  * if an earlier release admitted it.
  */
 
@@ -22,6 +22,8 @@ export const REQUIRED_FEATURES = [
   'stretchedTimetables',
   'timeBase',
   'callCountdowns',
+  'ringSettings',
+  'quiet',
 ] as const;
 
 /** An announcement, an admission or a member. */

@@ -63,7 +63,7 @@ export const statusMessages = {
       ),
       areOrdersStored: optional(
         Type.Boolean(),
-        'Whether the node would follow `orders` again after a power cut. A node of 0.10.0 without a data directory leaves it out.',
+        'Whether the node would follow `orders` again after a power cut.',
       ),
       committedOrders: optional(
         Type.Array(orderSchema, { maxItems: REPORTED_ORDERS_MAX }),

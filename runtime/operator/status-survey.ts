@@ -8,7 +8,6 @@ import { realClock } from '../../actors/bus/clock.ts';
 import { PROTOCOL_VERSION } from '../../protocol/cluster/codec.ts';
 import type { Only } from '../../protocol/cluster/event.ts';
 import type { Message } from '../../protocol/cluster/messages.ts';
-import { QUIET_FEATURE } from '../../protocol/cluster/quiet-feature.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { contractDigest } from '../../protocol/district/timing.ts';
@@ -73,7 +72,6 @@ export const createSurveyRequest = (
   phase: 'observer',
   asks: true,
   versions: [PROTOCOL_VERSION, PROTOCOL_VERSION],
-  features: [QUIET_FEATURE],
   contract: contractDigest({ timing, discovery }),
   term: 0,
   alarms: true,

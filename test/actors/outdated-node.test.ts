@@ -18,7 +18,7 @@ test('an outdated node gets no vote, is refused, and shows the remedy', async ()
   expect(state.members.map((member) => member.node)).toEqual(['n2', 'n3']);
   expect(state.voters.map((voter) => voter.node)).toEqual(['n2']);
   expect(state.registers).toBeDefined();
-  const remedy = 'n1 lacks required features (skipWithoutCall): upgrade to Greenwave 0.10.0';
+  const remedy = 'n1 lacks required features (skipWithoutCall): upgrade to Greenwave 0.11.0';
   expect(outdated.node.alarms.standing()).toContainEqual(
     expect.objectContaining({ reason: expect.stringContaining(remedy) }),
   );

@@ -29,11 +29,11 @@ class QuietDistrict extends TestDistrict {
     this.ids = Array.from({ length: count }, (_, k) => `n${k + 1}`);
   }
 
-  async start(id: string, options: TestNodeOptions & { isQuiet?: boolean; role?: 'person' } = {}) {
+  async start(id: string, options: TestNodeOptions & { role?: 'person' } = {}) {
     const { role = options.isObserver ? 'gateway' : 'board' } = options;
     const seal = this.root.createKeyring(id, { role });
     const wall = () => EPOCH_MS + this.clock.now() + (this.clockErrorsMs.get(id) ?? 0);
-    const inner = this.network.transport(id, { isQuiet: options.isQuiet ?? true });
+    const inner = this.network.transport(id);
     const transport: Transport = {
       open: (handlers) =>
         inner.open({
@@ -76,9 +76,9 @@ class QuietDistrict extends TestDistrict {
   }
 }
 
-test('nodes at rest repeat no key report and no grant, also to a process that is not quiet', async () => {
+test('nodes at rest repeat no key report and no grant, also to an observer', async () => {
   const town = new QuietDistrict(3, { hasKeys: true });
-  await town.start('old', { isObserver: true, isQuiet: false });
+  await town.start('watch', { isObserver: true });
   await town.rest();
   await town.advance(6_000);
   const isAboutKeys = ({ type }: { type: string }) => type === 'keys.report' || type === 'grant';
@@ -90,16 +90,6 @@ test('members at rest send each other no announcement for a minute, and keep the
   await town.advance(60_000);
   expect(town.received.filter(({ type }) => type === 'membership.announce')).toEqual([]);
   expect(town.ids.map((id) => town.countPeers(id))).toEqual([4, 4, 4, 4, 4]);
-});
-
-test('a process that is not quiet receives every periodic announcement', async () => {
-  const town = new QuietDistrict(4);
-  for (const id of town.ids) await town.start(id, { isQuiet: id !== 'n4' });
-  await town.advance(20_000);
-  town.received = [];
-  await town.advance(20_000);
-  const received = town.received.filter(({ to, from }) => to === 'n4' && from === 'n2');
-  expect(received.filter(({ type }) => type === 'membership.announce')).toHaveLength(4);
 });
 
 test.each([

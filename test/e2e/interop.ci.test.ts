@@ -66,7 +66,7 @@ test('a Python node without features is refused with the remedy, and changes not
   const { nodes, file, leader } = await startDistrict(sandbox, district);
   await expect
     .poll(() => eventsOf('refused')[0]?.reason)
-    .toMatch(/^a lacks required features .*: upgrade to Greenwave 0.10.0 or later; another impl/);
+    .toMatch(/^a lacks required features .*: upgrade to Greenwave 0.11.0 or later; another impl/);
 
   const { warnings, groups } = await readStatus(file);
   expect(warnings).toContainEqual(

@@ -35,7 +35,7 @@ const usual = {
   },
   'membership.joined': {
     type: 'membership.joined', peer: 'a', peerIncarnation: 1, store: 'sa', host: '127.0.0.1',
-    port: 6000, isQuiet: true,
+    port: 6000,
   },
   'membership.left': { type: 'membership.left', peer: 'a', how: 'goodbye', reason: 'a reason' },
   'replica.committed': {
@@ -69,7 +69,6 @@ const events = {
   'election.elected, term 2': { ...usual['election.elected'], term: 2 },
   'election.lost, term 1': { ...usual['election.lost'], term: 1 },
   'genesis.formed, voters a': { ...usual['genesis.formed'], voters: [{ node: 'a', store: 'sa' }] },
-  'membership.joined, isQuiet false': { ...usual['membership.joined'], isQuiet: false },
   'membership.joined, store other': { ...usual['membership.joined'], store: 'other' },
   'replica.committed, command contract.ready a, index 2': {
     ...usual['replica.committed'], index: 2,
@@ -125,7 +124,6 @@ given('a node', `
   genesis.formed → stays; group = g
   genesis.formed, voters a → stays; group = g
   membership.joined → stays; peers = [[a, sa]]
-  membership.joined, isQuiet false → stays; peers = [[a, sa]]
   membership.joined, store other → stays; peers = [[a, other]]
   membership.left → stays
   detector.storeChanged → stays; peers = [[a, sa]]
@@ -178,7 +176,6 @@ given('a node; membership.joined', `
 given('a node; election.elected', `
   in part.resting & office.leading.quiet
   genesis.formed, voters a → stays; group = g
-  membership.joined, isQuiet false → stays; peers = [[a, sa]]
   membership.joined, store other → stays; peers = [[a, other]]
   detector.storeChanged, canWrite false → stays
   storage.written, owner other → stays
@@ -240,7 +237,6 @@ given('a node; election.elected; replica.committed', `
   genesis.formed, voters a → stays
     says contract.changed of 938 characters, digest 6552943389fa1183
     group = g
-  membership.joined, isQuiet false → stays; peers = [[a, sa]]
   membership.joined, store other → stays; peers = [[a, other]]
   detector.storeChanged, canWrite false → stays
   storage.written → stays
@@ -283,7 +279,6 @@ given('a node; election.elected; replica.restored; replica.committed; storage.wr
   genesis.formed, voters a → stays
     says contract.changed of 938 characters, digest 6552943389fa1183
     group = g
-  membership.joined, isQuiet false → stays; peers = [[a, sa]]
   membership.joined, store other → stays; peers = [[a, other]]
   detector.storeChanged, canWrite false → stays
   storage.written → part.resting; writtenTicket = 0; no retry of part.telling
@@ -316,7 +311,6 @@ given('a node; election.elected; replica.restored; replica.committed; storage.wr
   genesis.formed, voters a → stays
     says contract.changed of 938 characters, digest 6552943389fa1183
     group = g
-  membership.joined, isQuiet false → stays; peers = [[a, sa]]
   membership.joined, store other → stays; peers = [[a, other]]
   detector.storeChanged, canWrite false → stays
   storage.written → part.resting; writtenTicket = 0; no retry of part.telling
@@ -354,7 +348,6 @@ given('a node; election.elected; replica.restored; replica.committed; storage.wr
   genesis.formed, voters a → stays
     says contract.changed of 938 characters, digest 6552943389fa1183
     group = g
-  membership.joined, isQuiet false → stays; peers = [[a, sa]]
   membership.joined, store other → stays; peers = [[a, other]]
   detector.storeChanged, canWrite false → stays
   storage.written → part.resting; writtenTicket = 0; no retry of part.telling

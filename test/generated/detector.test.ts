@@ -70,7 +70,7 @@ const usual = {
   'membership.doubted': { type: 'membership.doubted', peer: 'a' },
   'membership.joined': {
     type: 'membership.joined', peer: 'a', peerIncarnation: 1, store: 'sa', host: '127.0.0.1',
-    port: 6000, isQuiet: true,
+    port: 6000,
   },
   'membership.left': { type: 'membership.left', peer: 'a', how: 'goodbye', reason: 'a reason' },
   'node.stopping': { type: 'node.stopping' },
@@ -107,96 +107,70 @@ const events = {
   'election.elected, term 2': { ...usual['election.elected'], term: 2 },
   'genesis.formed, no voters': { type: 'genesis.formed', group: 'g' },
   'membership.doubted, peer c': { ...usual['membership.doubted'], peer: 'c' },
-  'membership.joined, isQuiet false': { ...usual['membership.joined'], isQuiet: false },
-  'membership.joined, no isQuiet': {
-    type: 'membership.joined', peer: 'a', peerIncarnation: 1, store: 'sa', host: '127.0.0.1',
-    port: 6000,
-  },
-  'membership.joined, no isQuiet, peer c, store sc': {
-    type: 'membership.joined', peer: 'c', peerIncarnation: 1, store: 'sc', host: '127.0.0.1',
-    port: 6000,
-  },
-  'membership.joined, no isQuiet, peer n0, store sn0': {
-    type: 'membership.joined', peer: 'n0', peerIncarnation: 1, store: 'sn0', host: '127.0.0.1',
-    port: 6000,
-  },
-  'membership.joined, no isQuiet, peer n1, store sn1': {
-    type: 'membership.joined', peer: 'n1', peerIncarnation: 1, store: 'sn1', host: '127.0.0.1',
-    port: 6000,
-  },
-  'membership.joined, no isQuiet, peer n10, store sn10': {
-    type: 'membership.joined', peer: 'n10', peerIncarnation: 1, store: 'sn10', host: '127.0.0.1',
-    port: 6000,
-  },
-  'membership.joined, no isQuiet, peer n11, store sn11': {
-    type: 'membership.joined', peer: 'n11', peerIncarnation: 1, store: 'sn11', host: '127.0.0.1',
-    port: 6000,
-  },
-  'membership.joined, no isQuiet, peer n12, store sn12': {
-    type: 'membership.joined', peer: 'n12', peerIncarnation: 1, store: 'sn12', host: '127.0.0.1',
-    port: 6000,
-  },
-  'membership.joined, no isQuiet, peer n13, store sn13': {
-    type: 'membership.joined', peer: 'n13', peerIncarnation: 1, store: 'sn13', host: '127.0.0.1',
-    port: 6000,
-  },
-  'membership.joined, no isQuiet, peer n14, store sn14': {
-    type: 'membership.joined', peer: 'n14', peerIncarnation: 1, store: 'sn14', host: '127.0.0.1',
-    port: 6000,
-  },
-  'membership.joined, no isQuiet, peer n15, store sn15': {
-    type: 'membership.joined', peer: 'n15', peerIncarnation: 1, store: 'sn15', host: '127.0.0.1',
-    port: 6000,
-  },
-  'membership.joined, no isQuiet, peer n16, store sn16': {
-    type: 'membership.joined', peer: 'n16', peerIncarnation: 1, store: 'sn16', host: '127.0.0.1',
-    port: 6000,
-  },
-  'membership.joined, no isQuiet, peer n17, store sn17': {
-    type: 'membership.joined', peer: 'n17', peerIncarnation: 1, store: 'sn17', host: '127.0.0.1',
-    port: 6000,
-  },
-  'membership.joined, no isQuiet, peer n18, store sn18': {
-    type: 'membership.joined', peer: 'n18', peerIncarnation: 1, store: 'sn18', host: '127.0.0.1',
-    port: 6000,
-  },
-  'membership.joined, no isQuiet, peer n19, store sn19': {
-    type: 'membership.joined', peer: 'n19', peerIncarnation: 1, store: 'sn19', host: '127.0.0.1',
-    port: 6000,
-  },
-  'membership.joined, no isQuiet, peer n2, store sn2': {
-    type: 'membership.joined', peer: 'n2', peerIncarnation: 1, store: 'sn2', host: '127.0.0.1',
-    port: 6000,
-  },
-  'membership.joined, no isQuiet, peer n3, store sn3': {
-    type: 'membership.joined', peer: 'n3', peerIncarnation: 1, store: 'sn3', host: '127.0.0.1',
-    port: 6000,
-  },
-  'membership.joined, no isQuiet, peer n4, store sn4': {
-    type: 'membership.joined', peer: 'n4', peerIncarnation: 1, store: 'sn4', host: '127.0.0.1',
-    port: 6000,
-  },
-  'membership.joined, no isQuiet, peer n5, store sn5': {
-    type: 'membership.joined', peer: 'n5', peerIncarnation: 1, store: 'sn5', host: '127.0.0.1',
-    port: 6000,
-  },
-  'membership.joined, no isQuiet, peer n6, store sn6': {
-    type: 'membership.joined', peer: 'n6', peerIncarnation: 1, store: 'sn6', host: '127.0.0.1',
-    port: 6000,
-  },
-  'membership.joined, no isQuiet, peer n7, store sn7': {
-    type: 'membership.joined', peer: 'n7', peerIncarnation: 1, store: 'sn7', host: '127.0.0.1',
-    port: 6000,
-  },
-  'membership.joined, no isQuiet, peer n8, store sn8': {
-    type: 'membership.joined', peer: 'n8', peerIncarnation: 1, store: 'sn8', host: '127.0.0.1',
-    port: 6000,
-  },
-  'membership.joined, no isQuiet, peer n9, store sn9': {
-    type: 'membership.joined', peer: 'n9', peerIncarnation: 1, store: 'sn9', host: '127.0.0.1',
-    port: 6000,
+  'membership.joined, peer c, peerIncarnation 2, store sc': {
+    ...usual['membership.joined'], peer: 'c', peerIncarnation: 2, store: 'sc',
   },
   'membership.joined, peer c, store sc': { ...usual['membership.joined'], peer: 'c', store: 'sc' },
+  'membership.joined, peer n0, store sn0': {
+    ...usual['membership.joined'], peer: 'n0', store: 'sn0',
+  },
+  'membership.joined, peer n1, store sn1': {
+    ...usual['membership.joined'], peer: 'n1', store: 'sn1',
+  },
+  'membership.joined, peer n10, store sn10': {
+    ...usual['membership.joined'], peer: 'n10', store: 'sn10',
+  },
+  'membership.joined, peer n11, store sn11': {
+    ...usual['membership.joined'], peer: 'n11', store: 'sn11',
+  },
+  'membership.joined, peer n12, store sn12': {
+    ...usual['membership.joined'], peer: 'n12', store: 'sn12',
+  },
+  'membership.joined, peer n13, store sn13': {
+    ...usual['membership.joined'], peer: 'n13', store: 'sn13',
+  },
+  'membership.joined, peer n14, store sn14': {
+    ...usual['membership.joined'], peer: 'n14', store: 'sn14',
+  },
+  'membership.joined, peer n15, store sn15': {
+    ...usual['membership.joined'], peer: 'n15', store: 'sn15',
+  },
+  'membership.joined, peer n16, store sn16': {
+    ...usual['membership.joined'], peer: 'n16', store: 'sn16',
+  },
+  'membership.joined, peer n17, store sn17': {
+    ...usual['membership.joined'], peer: 'n17', store: 'sn17',
+  },
+  'membership.joined, peer n18, store sn18': {
+    ...usual['membership.joined'], peer: 'n18', store: 'sn18',
+  },
+  'membership.joined, peer n19, store sn19': {
+    ...usual['membership.joined'], peer: 'n19', store: 'sn19',
+  },
+  'membership.joined, peer n2, store sn2': {
+    ...usual['membership.joined'], peer: 'n2', store: 'sn2',
+  },
+  'membership.joined, peer n3, store sn3': {
+    ...usual['membership.joined'], peer: 'n3', store: 'sn3',
+  },
+  'membership.joined, peer n4, store sn4': {
+    ...usual['membership.joined'], peer: 'n4', store: 'sn4',
+  },
+  'membership.joined, peer n5, store sn5': {
+    ...usual['membership.joined'], peer: 'n5', store: 'sn5',
+  },
+  'membership.joined, peer n6, store sn6': {
+    ...usual['membership.joined'], peer: 'n6', store: 'sn6',
+  },
+  'membership.joined, peer n7, store sn7': {
+    ...usual['membership.joined'], peer: 'n7', store: 'sn7',
+  },
+  'membership.joined, peer n8, store sn8': {
+    ...usual['membership.joined'], peer: 'n8', store: 'sn8',
+  },
+  'membership.joined, peer n9, store sn9': {
+    ...usual['membership.joined'], peer: 'n9', store: 'sn9',
+  },
   'membership.joined, peerIncarnation 2': { ...usual['membership.joined'], peerIncarnation: 2 },
   'membership.left, peer c': { ...usual['membership.left'], peer: 'c' },
   'wire.lost, peer c, why refused': { ...usual['wire.lost'], peer: 'c', why: 'refused' },
@@ -223,9 +197,8 @@ given('a node', `
     says clock.wake {id: detector:look, atMs: 1038.0789315287257}
     peers.a = {incarnation: 1, expectedIntervalMs: 320, purpose: duty, lastAt: 0, intervalsMs: [],
       status: trusted, probe: none}; ring = [{id: a, incarnation: 1, position: 444641715, checksum:
-      747237607}, {id: b, incarnation: 0, position: 2193908274, checksum: 2584186110}]; quietPeers =
-      [a]
-  membership.left → stays; quietPeers = []
+      747237607}, {id: b, incarnation: 0, position: 2193908274, checksum: 2584186110}]
+  membership.left → stays
   membership.doubted → stays
   detector.beat → stays
   detector.beat, from c, store sc → stays
@@ -281,19 +254,8 @@ given('a node; membership.joined', `
   membership.joined → stays
     says wire.send {to: a, message: detector.probe}
     says clock.wake {id: detector:look, atMs: 1038.0789315287257}
-  membership.joined, peerIncarnation 2 → stays
-    says wire.send {to: a, message: detector.probe}
-    says clock.wake {id: detector:look, atMs: 1038.0789315287257}
-    peers.a.incarnation = 2; ring = [{id: a, incarnation: 2, position: 444641715, checksum:
-      3998156326}, {id: b, incarnation: 0, position: 2193908274, checksum: 2584186110}]
-  membership.joined, isQuiet false → stays
-    says wire.send {to: a, message: detector.probe}
-    says clock.wake {id: detector:look, atMs: 1038.0789315287257}
-    quietPeers = []
   membership.left → stays
-    peers.a = null; ring = [{id: b, incarnation: 0, position: 2193908274, checksum: 2584186110}];
-      quietPeers = []
-  membership.left, peer c → stays
+    peers.a = null; ring = [{id: b, incarnation: 0, position: 2193908274, checksum: 2584186110}]
   detector.beat → stays; peers.a.intervalsMs = [0]
   detector.beat, cannotWrite true → stays
     says detector.storeChanged {peer: a, store: sa, canWrite: false}
@@ -319,12 +281,6 @@ given('a node; membership.joined, peerIncarnation 2', `
   detector.beat, cannotWrite true → stays
     says detector.storeChanged {peer: a, store: sa, canWrite: false}
     stalledPeers = [a]
-`);
-
-given('a node; membership.joined, isQuiet false', `
-  in quiet
-  membership.left → stays
-    peers.a = null; ring = [{id: b, incarnation: 0, position: 2193908274, checksum: 2584186110}]
 `);
 
 given('a node; storage.stalled', `
@@ -373,6 +329,16 @@ given('a node; election.lost', `
   election.lost → stays
 `);
 
+given('a node; replica.appended', `
+  in quiet
+  replica.appended → stays
+`);
+
+given('a node; replica.configured', `
+  in quiet
+  replica.configured → stays
+`);
+
 given('a node; genesis.formed', `
   in beating
   election.elected → stays
@@ -392,16 +358,6 @@ given('a node; genesis.formed', `
   wait → stays
     says wire.send {to: *, message: detector.beat {term: 0, store: sb, index: 0, commit: 0}}
     beat of beating in 320 ms
-`);
-
-given('a node; wire.opened; membership.joined, peerIncarnation 2', `
-  in quiet
-  election.elected → stays
-    says detector.topologyChanged {topology: star}
-    topology = star; reported = [a]; term = 1; leader = b; lostLeader = null; broadcastsLeft = 3
-  election.elected, leader a → stays
-    says detector.topologyChanged {topology: star}
-    topology = star; monitors = [a]; term = 1; leader = a; lostLeader = null; broadcastsLeft = 3
 `);
 
 given('a node; wire.opened; genesis.formed', `
@@ -471,7 +427,7 @@ given('a node; election.lost; genesis.formed', `
   election.lost → stays
 `);
 
-given('a node; wire.opened; genesis.formed, no voters; membership.joined; membership.joined, no isQuiet, peer c, store sc', `
+given('a node; wire.opened; genesis.formed, no voters; membership.joined; membership.joined, peer c, store sc', `
   in beating
   election.elected, leader a → stays
     says detector.topologyChanged {topology: star}
@@ -479,7 +435,7 @@ given('a node; wire.opened; genesis.formed, no voters; membership.joined; member
       broadcastsLeft = 3
 `);
 
-given('a node; wire.opened; genesis.formed, no voters; membership.joined; membership.joined, no isQuiet, peer c, store sc; election.elected, leader a', `
+given('a node; wire.opened; genesis.formed, no voters; membership.joined; membership.joined, peer c, store sc; election.elected, leader a', `
   in beating
   wait → stays
     says wire.send {to: *, message: detector.beat {term: 1, leader: a, store: sb, index: 0, commit:
@@ -488,7 +444,7 @@ given('a node; wire.opened; genesis.formed, no voters; membership.joined; member
     beat of beating in 320 ms
 `);
 
-given('a node; wire.opened; genesis.formed, no voters; membership.joined; membership.joined, no isQuiet, peer c, store sc; election.elected, leader a; wait', `
+given('a node; wire.opened; genesis.formed, no voters; membership.joined; membership.joined, peer c, store sc; election.elected, leader a; wait', `
   in beating
   wait → stays
     says wire.send {to: *, message: detector.beat {term: 1, leader: a, store: sb, index: 0, commit:
@@ -497,7 +453,7 @@ given('a node; wire.opened; genesis.formed, no voters; membership.joined; member
     beat of beating in 320 ms
 `);
 
-given('a node; wire.opened; genesis.formed, no voters; membership.joined; membership.joined, no isQuiet, peer c, store sc; election.elected, leader a; wait × 2', `
+given('a node; wire.opened; genesis.formed, no voters; membership.joined; membership.joined, peer c, store sc; election.elected, leader a; wait × 2', `
   in beating
   wait → stays
     says wire.send {to: *, message: detector.beat {term: 1, leader: a, store: sb, index: 0, commit:
@@ -506,7 +462,7 @@ given('a node; wire.opened; genesis.formed, no voters; membership.joined; member
     beat of beating in 320 ms
 `);
 
-given('a node; genesis.formed, no voters; membership.joined, no isQuiet; detector.beat, leader a; wait × 5', `
+given('a node; genesis.formed, no voters; membership.joined; detector.beat, leader a; wait × 5', `
   in beating
   wait → stays
     says wire.send {to: a, message: detector.probe}
@@ -514,29 +470,25 @@ given('a node; genesis.formed, no voters; membership.joined, no isQuiet; detecto
     peers.a.probe = direct
 `);
 
-given('a node; wire.opened; genesis.formed, no voters; membership.joined; membership.joined, no isQuiet, peer c, store sc; election.elected, leader a; wait × 3', `
+given('a node; wire.opened; genesis.formed, no voters; membership.joined; membership.joined, peer c, store sc; election.elected, leader a; wait × 3', `
   in beating
   membership.joined → stays
     says wire.send {to: a, message: detector.probe}
     says clock.wake {id: detector:look, atMs: 1998.0789315287257}
     peers.a.lastAt = 960
-  membership.joined, peer c, store sc → stays
+  membership.joined, peer c, store sc → stays; says wire.send {to: c, message: detector.probe}
+  membership.joined, peer c, peerIncarnation 2, store sc → stays
     says wire.send {to: c, message: detector.probe}
-    quietPeers = [a, c]
-  membership.joined, isQuiet false → stays
-    says wire.send {to: a, message: detector.probe}
-    says detector.topologyChanged {topology: mesh}
-    says clock.wake {id: detector:look, atMs: 1998.0789315287257}
-    peers.a.lastAt = 960; peers.c = {incarnation: 1, expectedIntervalMs: 320, purpose: duty, lastAt:
-      960, intervalsMs: [], status: trusted, probe: none}; topology = mesh; monitors = null;
-      quietPeers = []
+    ring = [{id: a, incarnation: 1, position: 444641715, checksum: 747237607}, {id: c, incarnation:
+      2, position: 1185767313, checksum: 2499722870}, {id: b, incarnation: 0, position: 2193908274,
+      checksum: 2584186110}]
   membership.left → stays
     says detector.topologyChanged {topology: mesh}
     says clock.wake {id: detector:look, atMs: 1998.0789315287257}
     peers.a = null; peers.c = {incarnation: 1, expectedIntervalMs: 320, purpose: duty, lastAt: 960,
       intervalsMs: [], status: trusted, probe: none}; topology = mesh; monitors = null; ring = [{id:
       c, incarnation: 1, position: 1185767313, checksum: 530406361}, {id: b, incarnation: 0,
-      position: 2193908274, checksum: 2584186110}]; quietPeers = []
+      position: 2193908274, checksum: 2584186110}]
   membership.left, peer c → stays
     ring = [{id: a, incarnation: 1, position: 444641715, checksum: 747237607}, {id: b, incarnation:
       0, position: 2193908274, checksum: 2584186110}]
@@ -593,13 +545,8 @@ given('a node; wire.opened; genesis.formed, no voters; membership.joined; member
       a; broadcastsLeft = 3
 `);
 
-given('a node; genesis.formed, no voters; membership.joined, no isQuiet; detector.beat, leader a; wait × 6', `
+given('a node; genesis.formed, no voters; membership.joined; detector.beat, leader a; wait × 6', `
   in beating
-  membership.joined → stays
-    says wire.send {to: a, message: detector.probe}
-    says clock.wake {id: detector:look, atMs: 2538.0789315287257}
-    peers.a.lastAt = 1500; peers.a.intervalsMs = []; peers.a.status = trusted; peers.a.probe = none;
-      quietPeers = [a]
   detector.beat → stays
     says detector.cleared {peer: a}
     says clock.wake {id: detector:look, atMs: 2538.0789315287257}
@@ -643,9 +590,9 @@ given('a node; genesis.formed, no voters; membership.joined, no isQuiet; detecto
     peers.a.lastAt = 1500; peers.a.status = trusted; peers.a.probe = none
 `);
 
-given('a node; genesis.formed, no voters; membership.joined, no isQuiet, peer n0, store sn0; membership.joined, no isQuiet, peer n1, store sn1; membership.joined, no isQuiet, peer n2, store sn2; membership.joined, no isQuiet, peer n3, store sn3; membership.joined, no isQuiet, peer n4, store sn4; membership.joined, no isQuiet, peer n5, store sn5; membership.joined, no isQuiet, peer n6, store sn6; membership.joined, no isQuiet, peer n7, store sn7; membership.joined, no isQuiet, peer n8, store sn8; membership.joined, no isQuiet, peer n9, store sn9; membership.joined, no isQuiet, peer n10, store sn10; membership.joined, no isQuiet, peer n11, store sn11; membership.joined, no isQuiet, peer n12, store sn12; membership.joined, no isQuiet, peer n13, store sn13; membership.joined, no isQuiet, peer n14, store sn14', `
+given('a node; genesis.formed, no voters; membership.joined, peer n0, store sn0; membership.joined, peer n1, store sn1; membership.joined, peer n2, store sn2; membership.joined, peer n3, store sn3; membership.joined, peer n4, store sn4; membership.joined, peer n5, store sn5; membership.joined, peer n6, store sn6; membership.joined, peer n7, store sn7; membership.joined, peer n8, store sn8; membership.joined, peer n9, store sn9; membership.joined, peer n10, store sn10; membership.joined, peer n11, store sn11; membership.joined, peer n12, store sn12; membership.joined, peer n13, store sn13; membership.joined, peer n14, store sn14', `
   in beating
-  membership.joined, no isQuiet, peer n15, store sn15 → stays
+  membership.joined, peer n15, store sn15 → stays
     says detector.topologyChanged {topology: ring}
     says clock.wake {id: detector:look, atMs: 1500}
     peers.n12 = null; peers.n14 = null; peers.n9 = null; peers.n0.expectedIntervalMs = 1280;
@@ -656,19 +603,18 @@ given('a node; genesis.formed, no voters; membership.joined, no isQuiet, peer n0
       digest e8043a609f0863d6
 `);
 
-given('a node; genesis.formed, no voters; membership.joined, no isQuiet, peer n0, store sn0; membership.joined, no isQuiet, peer n1, store sn1; membership.joined, no isQuiet, peer n2, store sn2; membership.joined, no isQuiet, peer n3, store sn3; membership.joined, no isQuiet, peer n4, store sn4; membership.joined, no isQuiet, peer n5, store sn5; membership.joined, no isQuiet, peer n6, store sn6; membership.joined, no isQuiet, peer n7, store sn7; membership.joined, no isQuiet, peer n8, store sn8; membership.joined, no isQuiet, peer n9, store sn9; membership.joined, no isQuiet, peer n10, store sn10; membership.joined, no isQuiet, peer n11, store sn11; membership.joined, no isQuiet, peer n12, store sn12; membership.joined, no isQuiet, peer n13, store sn13; membership.joined, no isQuiet, peer n14, store sn14; membership.joined, no isQuiet, peer n15, store sn15', `
+given('a node; genesis.formed, no voters; membership.joined, peer n0, store sn0; membership.joined, peer n1, store sn1; membership.joined, peer n2, store sn2; membership.joined, peer n3, store sn3; membership.joined, peer n4, store sn4; membership.joined, peer n5, store sn5; membership.joined, peer n6, store sn6; membership.joined, peer n7, store sn7; membership.joined, peer n8, store sn8; membership.joined, peer n9, store sn9; membership.joined, peer n10, store sn10; membership.joined, peer n11, store sn11; membership.joined, peer n12, store sn12; membership.joined, peer n13, store sn13; membership.joined, peer n14, store sn14; membership.joined, peer n15, store sn15', `
   in beating
-  membership.joined, no isQuiet, peer n16, store sn16 → stays
-    ring = 1256 characters, digest 4277cc820270a0cb
+  membership.joined, peer n16, store sn16 → stays; ring = 1256 characters, digest 4277cc820270a0cb
 `);
 
-given('a node; genesis.formed, no voters; membership.joined, no isQuiet, peer n0, store sn0; membership.joined, no isQuiet, peer n1, store sn1; membership.joined, no isQuiet, peer n2, store sn2; membership.joined, no isQuiet, peer n3, store sn3; membership.joined, no isQuiet, peer n4, store sn4; membership.joined, no isQuiet, peer n5, store sn5; membership.joined, no isQuiet, peer n6, store sn6; membership.joined, no isQuiet, peer n7, store sn7; membership.joined, no isQuiet, peer n8, store sn8; membership.joined, no isQuiet, peer n9, store sn9; membership.joined, no isQuiet, peer n10, store sn10; membership.joined, no isQuiet, peer n11, store sn11; membership.joined, no isQuiet, peer n12, store sn12; membership.joined, no isQuiet, peer n13, store sn13; membership.joined, no isQuiet, peer n14, store sn14; membership.joined, no isQuiet, peer n15, store sn15; membership.joined, no isQuiet, peer n16, store sn16; membership.joined, no isQuiet, peer n17, store sn17', `
+given('a node; genesis.formed, no voters; membership.joined, peer n0, store sn0; membership.joined, peer n1, store sn1; membership.joined, peer n2, store sn2; membership.joined, peer n3, store sn3; membership.joined, peer n4, store sn4; membership.joined, peer n5, store sn5; membership.joined, peer n6, store sn6; membership.joined, peer n7, store sn7; membership.joined, peer n8, store sn8; membership.joined, peer n9, store sn9; membership.joined, peer n10, store sn10; membership.joined, peer n11, store sn11; membership.joined, peer n12, store sn12; membership.joined, peer n13, store sn13; membership.joined, peer n14, store sn14; membership.joined, peer n15, store sn15; membership.joined, peer n16, store sn16; membership.joined, peer n17, store sn17', `
   in beating
-  membership.joined, no isQuiet, peer n18, store sn18 → stays
+  membership.joined, peer n18, store sn18 → stays
     monitors = [n10, n18, n3, n6]; ring = 1398 characters, digest 82060a5636e284e0
 `);
 
-given('a node; genesis.formed, no voters; membership.joined, no isQuiet, peer n0, store sn0; membership.joined, no isQuiet, peer n1, store sn1; membership.joined, no isQuiet, peer n2, store sn2; membership.joined, no isQuiet, peer n3, store sn3; membership.joined, no isQuiet, peer n4, store sn4; membership.joined, no isQuiet, peer n5, store sn5; membership.joined, no isQuiet, peer n6, store sn6; membership.joined, no isQuiet, peer n7, store sn7; membership.joined, no isQuiet, peer n8, store sn8; membership.joined, no isQuiet, peer n9, store sn9; membership.joined, no isQuiet, peer n10, store sn10; membership.joined, no isQuiet, peer n11, store sn11; membership.joined, no isQuiet, peer n12, store sn12; membership.joined, no isQuiet, peer n13, store sn13; membership.joined, no isQuiet, peer n14, store sn14; membership.joined, no isQuiet, peer n15, store sn15; membership.joined, no isQuiet, peer n16, store sn16; membership.joined, no isQuiet, peer n17, store sn17; membership.joined, no isQuiet, peer n18, store sn18; membership.joined, no isQuiet, peer n19, store sn19; membership.joined, no isQuiet', `
+given('a node; genesis.formed, no voters; membership.joined, peer n0, store sn0; membership.joined, peer n1, store sn1; membership.joined, peer n2, store sn2; membership.joined, peer n3, store sn3; membership.joined, peer n4, store sn4; membership.joined, peer n5, store sn5; membership.joined, peer n6, store sn6; membership.joined, peer n7, store sn7; membership.joined, peer n8, store sn8; membership.joined, peer n9, store sn9; membership.joined, peer n10, store sn10; membership.joined, peer n11, store sn11; membership.joined, peer n12, store sn12; membership.joined, peer n13, store sn13; membership.joined, peer n14, store sn14; membership.joined, peer n15, store sn15; membership.joined, peer n16, store sn16; membership.joined, peer n17, store sn17; membership.joined, peer n18, store sn18; membership.joined, peer n19, store sn19; membership.joined', `
   in beating
   election.elected → stays
     says wire.send {to: *, message: detector.beat {term: 1, leader: b, store: sb, index: 0, commit:
@@ -677,16 +623,14 @@ given('a node; genesis.formed, no voters; membership.joined, no isQuiet, peer n0
     beat of beating in 320 ms
 `);
 
-given('a node; genesis.formed, no voters; membership.joined, no isQuiet, peer n0, store sn0; membership.joined, no isQuiet, peer n1, store sn1; membership.joined, no isQuiet, peer n2, store sn2; membership.joined, no isQuiet, peer n3, store sn3; membership.joined, no isQuiet, peer n4, store sn4; membership.joined, no isQuiet, peer n5, store sn5; membership.joined, no isQuiet, peer n6, store sn6; membership.joined, no isQuiet, peer n7, store sn7; membership.joined, no isQuiet, peer n8, store sn8; membership.joined, no isQuiet, peer n9, store sn9; membership.joined, no isQuiet, peer n10, store sn10; membership.joined, no isQuiet, peer n11, store sn11; membership.joined, no isQuiet, peer n12, store sn12; membership.joined, no isQuiet, peer n13, store sn13; membership.joined, no isQuiet, peer n14, store sn14; membership.joined, no isQuiet, peer n15, store sn15; membership.joined, no isQuiet, peer n16, store sn16; membership.joined, no isQuiet, peer n17, store sn17; membership.joined, no isQuiet, peer n18, store sn18; membership.joined, no isQuiet, peer n19, store sn19; membership.joined, no isQuiet; election.elected', `
+given('a node; genesis.formed, no voters; membership.joined, peer n0, store sn0; membership.joined, peer n1, store sn1; membership.joined, peer n2, store sn2; membership.joined, peer n3, store sn3; membership.joined, peer n4, store sn4; membership.joined, peer n5, store sn5; membership.joined, peer n6, store sn6; membership.joined, peer n7, store sn7; membership.joined, peer n8, store sn8; membership.joined, peer n9, store sn9; membership.joined, peer n10, store sn10; membership.joined, peer n11, store sn11; membership.joined, peer n12, store sn12; membership.joined, peer n13, store sn13; membership.joined, peer n14, store sn14; membership.joined, peer n15, store sn15; membership.joined, peer n16, store sn16; membership.joined, peer n17, store sn17; membership.joined, peer n18, store sn18; membership.joined, peer n19, store sn19; membership.joined; election.elected', `
   in beating
   membership.joined, peer c, store sc → stays
     says wire.send {to: c, message: detector.probe}
     says clock.wake {id: detector:look, atMs: 1500}
     peers.n0 = null; peers.c = {incarnation: 1, expectedIntervalMs: 1280, purpose: duty, lastAt: 0,
       intervalsMs: [], status: trusted, probe: none}; reported = [n13, c, n4, n2]; ring = 1604
-      characters, digest 20ffa1b34d8de562; quietPeers = [c]
-  membership.joined, peerIncarnation 2 → stays
-    ring = 1537 characters, digest 2495a387f7b669cb; quietPeers = [a]
+      characters, digest 20ffa1b34d8de562
   election.elected, leader a → stays
     says wire.send {to: a, message: detector.probe}
     says clock.wake {id: detector:look, atMs: 1038.0789315287257}
@@ -703,7 +647,7 @@ given('a node; genesis.formed, no voters; membership.joined, no isQuiet, peer n0
     monitors = [n10, n18, n3, n6]; leader = null; lostLeader = b
 `);
 
-given('a node; genesis.formed, no voters; membership.joined, no isQuiet, peer n0, store sn0; membership.joined, no isQuiet, peer n1, store sn1; membership.joined, no isQuiet, peer n2, store sn2; membership.joined, no isQuiet, peer n3, store sn3; membership.joined, no isQuiet, peer n4, store sn4; membership.joined, no isQuiet, peer n5, store sn5; membership.joined, no isQuiet, peer n6, store sn6; membership.joined, no isQuiet, peer n7, store sn7; membership.joined, no isQuiet, peer n8, store sn8; membership.joined, no isQuiet, peer n9, store sn9; membership.joined, no isQuiet, peer n10, store sn10; membership.joined, no isQuiet, peer n11, store sn11; membership.joined, no isQuiet, peer n12, store sn12; membership.joined, no isQuiet, peer n13, store sn13; membership.joined, no isQuiet, peer n14, store sn14; membership.joined, no isQuiet, peer n15, store sn15; membership.joined, no isQuiet, peer n16, store sn16; membership.joined, no isQuiet, peer n17, store sn17; membership.joined, no isQuiet, peer n18, store sn18; membership.joined, no isQuiet, peer n19, store sn19; membership.joined, no isQuiet; replica.configured', `
+given('a node; genesis.formed, no voters; membership.joined, peer n0, store sn0; membership.joined, peer n1, store sn1; membership.joined, peer n2, store sn2; membership.joined, peer n3, store sn3; membership.joined, peer n4, store sn4; membership.joined, peer n5, store sn5; membership.joined, peer n6, store sn6; membership.joined, peer n7, store sn7; membership.joined, peer n8, store sn8; membership.joined, peer n9, store sn9; membership.joined, peer n10, store sn10; membership.joined, peer n11, store sn11; membership.joined, peer n12, store sn12; membership.joined, peer n13, store sn13; membership.joined, peer n14, store sn14; membership.joined, peer n15, store sn15; membership.joined, peer n16, store sn16; membership.joined, peer n17, store sn17; membership.joined, peer n18, store sn18; membership.joined, peer n19, store sn19; membership.joined; replica.configured', `
   in beating
   election.elected, leader a → stays
     says wire.send {to: a, message: detector.probe}
@@ -712,7 +656,7 @@ given('a node; genesis.formed, no voters; membership.joined, no isQuiet, peer n0
       status: trusted, probe: none}; term = 1; leader = a; lostLeader = null; broadcastsLeft = 3
 `);
 
-given('a node; genesis.formed, no voters; membership.joined, no isQuiet, peer n0, store sn0; membership.joined, no isQuiet, peer n1, store sn1; membership.joined, no isQuiet, peer n2, store sn2; membership.joined, no isQuiet, peer n3, store sn3; membership.joined, no isQuiet, peer n4, store sn4; membership.joined, no isQuiet, peer n5, store sn5; membership.joined, no isQuiet, peer n6, store sn6; membership.joined, no isQuiet, peer n7, store sn7; membership.joined, no isQuiet, peer n8, store sn8; membership.joined, no isQuiet, peer n9, store sn9; membership.joined, no isQuiet, peer n10, store sn10; membership.joined, no isQuiet, peer n11, store sn11; membership.joined, no isQuiet, peer n12, store sn12; membership.joined, no isQuiet, peer n13, store sn13; membership.joined, no isQuiet, peer n14, store sn14; membership.joined, no isQuiet, peer n15, store sn15; membership.joined, no isQuiet, peer n16, store sn16; membership.joined, no isQuiet, peer n17, store sn17; membership.joined, no isQuiet, peer n18, store sn18; membership.joined, no isQuiet, peer n19, store sn19; membership.joined, no isQuiet; replica.configured; election.elected, leader a', `
+given('a node; genesis.formed, no voters; membership.joined, peer n0, store sn0; membership.joined, peer n1, store sn1; membership.joined, peer n2, store sn2; membership.joined, peer n3, store sn3; membership.joined, peer n4, store sn4; membership.joined, peer n5, store sn5; membership.joined, peer n6, store sn6; membership.joined, peer n7, store sn7; membership.joined, peer n8, store sn8; membership.joined, peer n9, store sn9; membership.joined, peer n10, store sn10; membership.joined, peer n11, store sn11; membership.joined, peer n12, store sn12; membership.joined, peer n13, store sn13; membership.joined, peer n14, store sn14; membership.joined, peer n15, store sn15; membership.joined, peer n16, store sn16; membership.joined, peer n17, store sn17; membership.joined, peer n18, store sn18; membership.joined, peer n19, store sn19; membership.joined; replica.configured; election.elected, leader a', `
   in beating
   election.elected → stays
     says wire.send {to: *, message: detector.beat {term: 1, leader: b, store: sb, index: 0, commit:
@@ -725,7 +669,6 @@ given('a node; genesis.formed, no voters; membership.joined, no isQuiet, peer n0
     peers.a = null; monitors = null; term = 2; leader = b; lostLeader = a
     beat of beating in 320 ms
   election.lost → stays; peers.a = null; leader = null; lostLeader = a
-  replica.configured → stays
   wait → stays
     says wire.send {to: a, message: detector.beat {term: 1, leader: a, store: sb, index: 0, commit:
       0}}

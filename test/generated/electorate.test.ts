@@ -54,7 +54,7 @@ const usual = {
   'election.lost': { type: 'election.lost', term: 1, reason: 'a reason' },
   'membership.joined': {
     type: 'membership.joined', peer: 'a', peerIncarnation: 1, store: 'sa', host: '127.0.0.1',
-    port: 6000, isQuiet: true,
+    port: 6000,
   },
   'membership.left': { type: 'membership.left', peer: 'a', how: 'goodbye', reason: 'a reason' },
   'replica.committed': {
@@ -90,14 +90,8 @@ const events = {
   },
   'election.elected, leader a': { ...usual['election.elected'], leader: 'a' },
   'election.elected, term 2': { ...usual['election.elected'], term: 2 },
-  'membership.joined, no isQuiet, peer b, store sb': {
-    type: 'membership.joined', peer: 'b', peerIncarnation: 1, store: 'sb', host: '127.0.0.1',
-    port: 6000,
-  },
-  'membership.joined, no isQuiet, peer d, store sd': {
-    type: 'membership.joined', peer: 'd', peerIncarnation: 1, store: 'sd', host: '127.0.0.1',
-    port: 6000,
-  },
+  'membership.joined, peer b, store sb': { ...usual['membership.joined'], peer: 'b', store: 'sb' },
+  'membership.joined, peer d, store sd': { ...usual['membership.joined'], peer: 'd', store: 'sd' },
   'replica.committed, command district.admit d, index 3': {
     ...usual['replica.committed'], index: 3,
     command: { kind: 'district.admit', node: 'd', store: 'sd', links: [] },
@@ -209,24 +203,24 @@ given('a node; detector.storeChanged, canWrite false, peer b, store sb; election
   wait → stays; says clock.wake {id: electorate:look, atMs: 1200}
 `);
 
-given('a node; replica.restored, index 1, state a b c a b c d; replica.configured, voters a b; membership.joined, no isQuiet, peer b, store sb; membership.joined, no isQuiet, peer d, store sd; election.elected; wait × 3', `
+given('a node; replica.restored, index 1, state a b c a b c d; replica.configured, voters a b; membership.joined, peer b, store sb; membership.joined, peer d, store sd; election.elected; wait × 3', `
   in leading
   wait → stays; says clock.wake {id: electorate:look, atMs: 3000}
 `);
 
-given('a node; replica.restored, index 1, state a b c a b c d; replica.configured, voters a b; membership.joined, no isQuiet, peer b, store sb; membership.joined, no isQuiet, peer d, store sd; election.elected; wait × 4', `
+given('a node; replica.restored, index 1, state a b c a b c d; replica.configured, voters a b; membership.joined, peer b, store sb; membership.joined, peer d, store sd; election.elected; wait × 4', `
   in leading
   replica.restored, state a b c a b c d → stays; commit = 0
 `);
 
-given('a node; replica.restored, index 1, state a b c a b c d; replica.configured, voters a b; membership.joined, no isQuiet, peer b, store sb; membership.joined, no isQuiet, peer d, store sd; election.elected; wait × 4; membership.joined; replica.restored, state a b c none b', `
+given('a node; replica.restored, index 1, state a b c a b c d; replica.configured, voters a b; membership.joined, peer b, store sb; membership.joined, peer d, store sd; election.elected; wait × 4; membership.joined; replica.restored, state a b c none b', `
   in leading
   wait → stays
     says replica.drained {holders: [a]}
     says clock.wake {id: electorate:look, atMs: 3600}
 `);
 
-given('a node; replica.restored, index 1, state a b c a b c d; replica.configured, voters a b; membership.joined, no isQuiet, peer b, store sb; membership.joined, no isQuiet, peer d, store sd; election.elected; wait × 4; membership.joined; wait', `
+given('a node; replica.restored, index 1, state a b c a b c d; replica.configured, voters a b; membership.joined, peer b, store sb; membership.joined, peer d, store sd; election.elected; wait × 4; membership.joined; wait', `
   in leading
   detector.alive, index 9 → stays
     says replica.request {owner: electorate, ticket: 1, command: {kind: voters.change, voters:

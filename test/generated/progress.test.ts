@@ -47,7 +47,7 @@ const usual = {
   'election.lost': { type: 'election.lost', term: 1, reason: 'a reason' },
   'membership.joined': {
     type: 'membership.joined', peer: 'a', peerIncarnation: 1, store: 'sa', host: '127.0.0.1',
-    port: 6000, isQuiet: true,
+    port: 6000,
   },
   'membership.left': { type: 'membership.left', peer: 'a', how: 'goodbye', reason: 'a reason' },
   'replica.appended': { type: 'replica.appended', index: 2, term: 1, matched: 0, commit: 0 },
@@ -82,11 +82,7 @@ const events = {
   'election.elected, leader a': { ...usual['election.elected'], leader: 'a' },
   'election.elected, term 2': { ...usual['election.elected'], term: 2 },
   'election.lost, term 2': { ...usual['election.lost'], term: 2 },
-  'membership.joined, host 10.0.0.1, no isQuiet': {
-    type: 'membership.joined', peer: 'a', peerIncarnation: 1, store: 'sa', host: '10.0.0.1',
-    port: 6000,
-  },
-  'membership.joined, isQuiet false': { ...usual['membership.joined'], isQuiet: false },
+  'membership.joined, host 10.0.0.1': { ...usual['membership.joined'], host: '10.0.0.1' },
   'membership.joined, peer c, store sc': { ...usual['membership.joined'], peer: 'c', store: 'sc' },
   'membership.joined, store other': { ...usual['membership.joined'], store: 'other' },
   'membership.left, how failed': { ...usual['membership.left'], how: 'failed' },
@@ -128,9 +124,8 @@ given('a node', `
   replica.configured, index 0 → stays
     voters = [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}]
   membership.joined → stays; hosts = [[a, 127.0.0.1:6000]]
-  membership.joined, peer c, store sc → stays; hosts = [[c, 127.0.0.1:6000]]
   membership.joined, store other → stays; hosts = [[a, 127.0.0.1:6000]]
-  membership.joined, isQuiet false → stays; hosts = [[a, 127.0.0.1:6000]]
+  membership.joined, peer c, store sc → stays; hosts = [[c, 127.0.0.1:6000]]
   membership.left → stays
   membership.left, how failed → stays
   election.elected → leading.connections.checking & leading.log.committed
@@ -252,7 +247,7 @@ given('a node; election.elected; replica.appended, commit 1, matched 1', `
   replica.appended, commit 1, matched 1 → stays
 `);
 
-given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no isQuiet', `
+given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1', `
   in following.rounds.waiting & following.paths.confirmed
   wait → following.paths.probing
     missedChecks = [[a, 4]]; checksSinceBeat = [[a, 0]]
@@ -260,7 +255,7 @@ given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no
       in 1000 ms
 `);
 
-given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no isQuiet; wait', `
+given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; wait', `
   in following.rounds.waiting & following.paths.probing
   wait → stays
     says wire.send {to: a, message: detector.probe}
@@ -268,7 +263,7 @@ given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no
     checkInterval of following.paths.probing in 1000 ms
 `);
 
-given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no isQuiet; detector.topologyChanged, topology star', `
+given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; detector.topologyChanged, topology star', `
   in following.rounds.waiting & following.paths.confirmed
   wait → following.paths.probing
     missedChecks = [[a, 4]]; checksSinceBeat = [[a, 0]]
@@ -276,7 +271,7 @@ given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no
       in 1000 ms
 `);
 
-given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no isQuiet; detector.topologyChanged, topology star; wait', `
+given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; detector.topologyChanged, topology star; wait', `
   in following.rounds.waiting & following.paths.probing
   membership.left → stays; hosts = []; missedChecks = []; checksSinceBeat = []
   election.elected → leading.connections.checking & leading.log.committed
@@ -301,7 +296,7 @@ given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no
     checkInterval of following.paths.probing in 1000 ms
 `);
 
-given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no isQuiet; election.elected; wait × 3', `
+given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; election.elected; wait × 3', `
   in leading.connections.checking & leading.log.committed
   wait → stays
     says wire.send {to: a, message: detector.probe}
@@ -309,7 +304,7 @@ given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no
     checkInterval of leading.connections.checking in 1000 ms
 `);
 
-given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no isQuiet; wait × 5', `
+given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; wait × 5', `
   in following.rounds.waiting & following.paths.probing
   wait → stays
     says wire.send {to: a, message: detector.probe}
@@ -319,7 +314,7 @@ given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no
     checkInterval of following.paths.probing in 1000 ms
 `);
 
-given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no isQuiet; wait × 6', `
+given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; wait × 6', `
   in following.rounds.waiting & following.paths.probing
   membership.left → stays; says progress.cleared {peer: a}; hosts = []; missedChecks = []
   election.elected → leading.connections.checking & leading.log.committed
@@ -338,12 +333,12 @@ given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no
     checkInterval of following.paths.probing in 1000 ms
 `);
 
-given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no isQuiet; wait × 6; membership.joined, peer c, store sc', `
+given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; wait × 6; membership.joined, peer c, store sc', `
   in following.rounds.waiting & following.paths.probing
   wire.lost, peer c → stays; missedChecks = [[a, 9], [c, 4]]
 `);
 
-given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no isQuiet; wait × 6; membership.left', `
+given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; wait × 6; membership.left', `
   in following.rounds.waiting & following.paths.probing
   wire.lost, why refused → stays
   wait → following.paths.confirmed; no checkInterval of following.paths.probing
@@ -354,7 +349,7 @@ given('a node; election.elected; replica.appended, matched 2; wait × 8', `
   wait → stays; checkInterval of leading.connections.checking in 1000 ms
 `);
 
-given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no isQuiet; election.elected; wait × 8', `
+given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; election.elected; wait × 8', `
   in leading.connections.checking & leading.log.committed
   wait → stays
     says wire.send {to: a, message: detector.probe}
@@ -364,7 +359,7 @@ given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no
     checkInterval of leading.connections.checking in 1000 ms
 `);
 
-given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no isQuiet; wait × 6; membership.left; wait; membership.joined', `
+given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; wait × 6; membership.left; wait; membership.joined', `
   in following.rounds.waiting & following.paths.confirmed
   wire.lost → following.paths.probing
     missedChecks = [[a, 4]]
@@ -384,7 +379,7 @@ given('a node; election.elected; replica.appended, matched 2; wait × 9', `
       leading.log.committing; no checkInterval of leading.connections.checking
 `);
 
-given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no isQuiet; election.elected; wait × 9', `
+given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; election.elected; wait × 9', `
   in leading.connections.checking & leading.log.committed
   election.lost → following.rounds.waiting & following.paths.confirmed
     says progress.cleared {peer: a}
@@ -401,7 +396,7 @@ given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no
       leading.connections.checking
 `);
 
-given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1, no isQuiet; election.elected; wait × 9; membership.joined, peer c, store sc; wait', `
+given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; election.elected; wait × 9; membership.joined, peer c, store sc; wait', `
   in leading.connections.checking & leading.log.committed
   detector.beat, from c, store sc → stays; checksSinceBeat = []
 `);

@@ -45,7 +45,7 @@ const usual = {
   },
   'membership.joined': {
     type: 'membership.joined', peer: 'a', peerIncarnation: 1, store: 'sa', host: '127.0.0.1',
-    port: 6000, isQuiet: true,
+    port: 6000,
   },
   'membership.left': { type: 'membership.left', peer: 'a', how: 'goodbye', reason: 'a reason' },
 };
@@ -112,8 +112,7 @@ const events = {
   'membership.goodbye, from c': { ...usual['membership.goodbye'], from: 'c' },
   'membership.goodbye, group other': { ...usual['membership.goodbye'], group: 'other' },
   'membership.goodbye, why refused': { ...usual['membership.goodbye'], why: 'refused' },
-  'membership.joined, isQuiet false': { ...usual['membership.joined'], isQuiet: false },
-  'membership.joined, no host, no isQuiet, no peerIncarnation, no port': {
+  'membership.joined, no host, no peerIncarnation, no port, no store': {
     type: 'membership.joined', peer: 'a',
   },
   'membership.joined, peer c, store sc': { ...usual['membership.joined'], peer: 'c', store: 'sc' },
@@ -201,9 +200,8 @@ given('a member; genesis.formed; membership.announce', `
 
 given('a member; membership.joined; genesis.formed; wait', `
   in leaderless.overdue
-  membership.joined, peer c, store sc → stays; peers = [[a, true], [c, true]]
   membership.joined, store other → stays
-  membership.joined, isQuiet false → stays
+  membership.joined, peer c, store sc → stays; peers = [[a, true], [c, true]]
   membership.left → abandoned; says rejoin.due {cause: abandoned}; is done; peers = []
   membership.left, how failed → abandoned; says rejoin.due {cause: abandoned}; is done; peers = []
   membership.goodbye, from c → stays; hasEnded = true
@@ -291,12 +289,12 @@ given('a member; genesis.formed; log.changed, log 5 1 a b c false (2); membershi
   wait → abandoned; says rejoin.due {cause: abandoned}; is done; no leaderless of leaderless.waiting
 `);
 
-given('a member; genesis.formed; membership.joined, no host, no isQuiet, no peerIncarnation, no port', `
+given('a member; genesis.formed; membership.joined, no host, no peerIncarnation, no port, no store', `
   in leaderless.waiting
   wait → leaderless.overdue; no leaderless of leaderless.waiting
 `);
 
-given('a member; genesis.formed; membership.joined, no host, no isQuiet, no peerIncarnation, no port; membership.announce', `
+given('a member; genesis.formed; membership.joined, no host, no peerIncarnation, no port, no store; membership.announce', `
   in leaderless.waiting
   wait → abandoned; says rejoin.due {cause: abandoned}; is done; no leaderless of leaderless.waiting
 `);

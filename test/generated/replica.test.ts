@@ -77,7 +77,7 @@ const usual = {
   },
   'membership.joined': {
     type: 'membership.joined', peer: 'a', peerIncarnation: 1, store: 'sa', host: '127.0.0.1',
-    port: 6000, isQuiet: true,
+    port: 6000,
   },
   'membership.left': { type: 'membership.left', peer: 'a', how: 'goodbye', reason: 'a reason' },
   'merge.part': {
@@ -265,7 +265,6 @@ const events = {
   'genesis.formed, voters b a': {
     ...usual['genesis.formed'], voters: [{ node: 'b', store: 'sb' }, { node: 'a', store: 'sa' }],
   },
-  'membership.joined, isQuiet false': { ...usual['membership.joined'], isQuiet: false },
   'membership.joined, store other': { ...usual['membership.joined'], store: 'other' },
   'merge.part, from y': { ...usual['merge.part'], from: 'y' },
   'merge.part, from y, isLast true': { ...usual['merge.part'], isLast: true, from: 'y' },
@@ -1000,7 +999,6 @@ given('a node', `
   election.advanced → stays; term = 1
   election.advanced, term 0 → stays
   membership.joined → stays
-  membership.joined, isQuiet false → stays
   membership.joined, store other → stays
   membership.left → stays
   genesis.formed → backup
@@ -1146,7 +1144,6 @@ given('a node; genesis.formed, no voters', `
     says wire.send {to: c, message: replica.answer {ticket: 0, problems: [this node is not the
       leader], transient: true}}
   election.advanced, term 0 → stays
-  membership.joined, isQuiet false → stays
   membership.joined, store other → stays
   genesis.formed, no voters → stays
   election.elected → primary
@@ -1606,7 +1603,6 @@ given('a node; genesis.formed; election.elected; node.stopping', `
     term = 2; leader = null; matched = 0
     no drain of draining.waiting
   election.advanced → backup; no drain of draining.waiting
-  membership.joined, isQuiet false → stays
   membership.joined, store other → stays
   genesis.formed, no voters → stays
   election.elected, term 2 → stays
@@ -1789,7 +1785,6 @@ given('a node; genesis.formed, no voters; election.elected; node.stopping', `
 given('a node; genesis.formed; replica.prepare, commit 1, entries 1 term.open, from c, no orders; replica.prepare, commit 1, entries 2 term.open, no ordersInForce,', `
   in backup
   membership.joined → stays; says replica.diverged {leaders: []}; staleLeaders = []
-  membership.joined, isQuiet false → stays; says replica.diverged {leaders: []}; staleLeaders = []
   membership.joined, store other → stays; says replica.diverged {leaders: []}; staleLeaders = []
   membership.left → stays; says replica.diverged {leaders: []}; staleLeaders = []
   detector.beat, commit 1, from b, index 1, leader b, store sb, t (2) → stays
@@ -2109,8 +2104,8 @@ given('a node; genesis.formed; election.elected; storage.written, ticket 1; repl
       a term], transient: false}}
     says replica.refused {peer: a, reason: term.open: only a new leader can open a term}
   replica.propose, command district.admit z, ticket 1 → stays
-    says wire.send of 489 characters, digest e5d275b570479de6
-    says replica.refused of 434 characters, digest 45d59dd9c3c1e231
+    says wire.send of 510 characters, digest 652afa75a8d02472
+    says replica.refused of 455 characters, digest f39a670bcea80cc3
   replica.request, command actor.commit → stays
     says replica.appended {index: 2, term: 1, matched: 2, commit: 1}
     says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000002, value: {term: 1,

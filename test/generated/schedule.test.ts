@@ -63,7 +63,7 @@ const usual = {
   'holder.settled': { type: 'holder.settled' },
   'membership.joined': {
     type: 'membership.joined', peer: 'a', peerIncarnation: 1, store: 'sa', host: '127.0.0.1',
-    port: 6000, isQuiet: true,
+    port: 6000,
   },
   'membership.left': { type: 'membership.left', peer: 'a', how: 'goodbye', reason: 'a reason' },
   'replica.answered': {
@@ -100,7 +100,6 @@ const events = {
   'demand.tell, isDark false': { ...usual['demand.tell'], isDark: false },
   'election.elected, leader a': { ...usual['election.elected'], leader: 'a' },
   'election.elected, term 2': { ...usual['election.elected'], term: 2 },
-  'membership.joined, isQuiet false': { ...usual['membership.joined'], isQuiet: false },
   'membership.joined, store other': { ...usual['membership.joined'], store: 'other' },
   'replica.answered, owner schedule': { ...usual['replica.answered'], owner: 'schedule' },
   'replica.answered, owner schedule, problems no': {
@@ -242,7 +241,6 @@ given('a node; timekeeper.kept', `
   timebase.changed, offsetMs 1 → stays; planOffsetMs = 0
   timebase.changed, midnightMs 1 → stays; planOffsetMs = 0
   timebase.changed, planOffsetMs 1 → stays; planOffsetMs = 1
-  membership.joined, isQuiet false → stays; peers = [a]
   membership.joined, store other → stays; peers = [a]
   demand.tell, isDark false → stays
     cabinets.a = {intersection: x, calls: [p], isDark: false, atMs: 0}

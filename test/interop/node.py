@@ -24,11 +24,12 @@ FRAME_BYTES_MAX = 262144
 ANSWER_S_MAX = 3
 WINDOW = 1024
 HOST = '127.0.0.1'
-# This node stores every log entry without interpreting it, so it can list all required features.
+# This node stores every log entry without interpreting it, and uses no seed peers, so it can list
+# all required features.
 FEATURES = ['orders', 'timetables', 'groupTiming', 'intersectionChanges', 'flashDisplays',
             'turnHeads', 'stageAfterFlash', 'adaptiveSettings', 'mainStreetPriority',
             'skipWithoutCall', 'roster', 'registers', 'freePlans', 'stretchedTimetables',
-            'timeBase', 'callCountdowns']
+            'timeBase', 'callCountdowns', 'ringSettings', 'quiet']
 
 
 def canonical(value):

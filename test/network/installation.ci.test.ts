@@ -62,8 +62,7 @@ const followTutorial = async (cabinet: Container, root = ROOT) => {
     'key init',
     'systemctl enable',
   ].map((text) => findBlock(TUTORIAL, text, root));
-  // The tutorial of 0.10.0 creates the keys in its last block.
-  for (const block of new Set(blocks)) {
+  for (const block of blocks) {
     // Without real-time priority, a busy host would trip the watchdog, which is optional.
     await cabinet.run(block.replace(/^pin 25 .*\n/m, ''));
   }

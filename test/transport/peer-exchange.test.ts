@@ -26,18 +26,14 @@ class Network {
   isDropped = (_from: number, _to: number) => false;
   readAcknowledgedAtMs = (_from: number, _to: number): number | undefined => undefined;
   ignoredCount = 0;
-  /** The hosts whose hellos lack the fields of this release. */
-  readonly oldHosts = new Set<number>();
 
   start(host: number, ...seeds: number[]): PeerExchange {
     const address = addressOf(host);
     const exchange = new PeerExchange({
       address,
       now: this.clock.now,
-      send: (target, current) => {
+      send: (target, hello) => {
         const to = hostOf(target);
-        const { quiet: _quiet, asks: _asks, ...old } = current;
-        const hello = this.oldHosts.has(host) || this.oldHosts.has(to) ? old : current;
         this.sent.push({ from: host, to, hello });
         if (this.isDropped(host, to)) return;
         this.clock.setTimeout(() => this.#running.get(to)?.receive(hello, address), 1);
@@ -130,7 +126,7 @@ test('a peer list that exceeds one datagram is split', () => {
 /** Long enough for the Trickle timers to reach their longest interval. */
 const REST_MS = 660_000;
 
-test('at rest, two quiet peers exchange a hello without a list every few minutes', () => {
+test('at rest, two peers exchange a hello without a list every few minutes', () => {
   const network = startConnected(5, REST_MS);
   network.run(REST_MS);
   const between = network.sent.filter(({ from, to }) => from === 2 && to === 3);
@@ -138,20 +134,6 @@ test('at rest, two quiet peers exchange a hello without a list every few minutes
   expect(between.length).toBeLessThanOrEqual(3);
   expect(network.sent.filter(({ hello }) => hello.peers)).toEqual([]);
   network.expectConnected(range(1, 5));
-});
-
-test('a peer that is not quiet gets a hello every five seconds, and times out unasked', () => {
-  const network = startConnected(3, REST_MS);
-  network.oldHosts.add(4);
-  network.start(4, 1);
-  network.run(60_000);
-  network.sent.length = 0;
-  network.run(50_000);
-  expect(network.sent.filter(({ from, to }) => from === 2 && to === 4)).toHaveLength(10);
-  expect(network.sent.filter(({ from, to }) => from === 2 && to === 3).length).toBeLessThan(2);
-  network.kill(4);
-  network.run(PEER_TIMEOUT_MS + TICK_MS);
-  network.expectConnected([1, 2, 3]);
 });
 
 test('a command is found at once after a long rest, and does not end the rest of the others', () => {
@@ -176,7 +158,7 @@ test('a host that vanishes unnoticed is dropped by everybody within twelve minut
   network.expectConnected(range(1, 4));
 });
 
-test('no quiet peer is dropped in two hours with 30 % loss', () => {
+test('no peer is dropped in two hours with 30 % loss', () => {
   const network = startConnected(3);
   const random = seeded(2);
   network.isDropped = () => random() < 0.3;
@@ -241,12 +223,8 @@ const cutOneWay = (network: Network): void => {
   network.isDropped = (from, to) => from === 2 && to === 3;
 };
 
-test.each([
-  ['quiet', []],
-  ['0.10.0', [2]],
-])('a %s peer whose hellos are lost stays active while it responds over TCP', (_, oldHosts) => {
+test('a peer whose hellos are lost stays active while it responds over TCP', () => {
   const network = new Network();
-  for (const host of oldHosts) network.oldHosts.add(host);
   for (const host of range(1, 3)) network.start(host, 1);
   network.run(10_000);
   cutOneWay(network);

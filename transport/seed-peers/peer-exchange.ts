@@ -12,11 +12,10 @@
  * differ, the hellos also list those peers. A listed address receives hellos, but no broadcasts
  * until it has been activated. Once the peers know each other, the seeds are no longer needed.
  *
- * **At rest.** Two quiet peers (`protocol/cluster/quiet-feature.ts`) exchange hellos ever more rarely
- * while their checksums are equal, by one Trickle timer for each pair. Silence therefore proves
- * nothing, and a quiet peer times out only after it has been asked for a hello. It is asked when the
- * timer is due, when another peer's list lacks it, and when the caller has a reason (`checkPeers`).
- * Any other peer expects a hello in every interval, and sends one.
+ * **At rest.** Two peers exchange hellos ever more rarely while their checksums are equal, by one
+ * Trickle timer for each pair. Silence therefore proves nothing, and a peer times out only after it
+ * has been asked for a hello. It is asked when the timer is due, when another peer's list lacks it,
+ * and when the caller has a reason (`checkPeers`).
  *
  * **One-way links.** Missing hellos show only that datagrams from the peer are lost. If broadcasts to
  * it ended too, the fault would spread to the direction that works, and alarms would name both. So a
@@ -48,9 +47,9 @@ export const TICK_MS = 500;
 const NEW_PEER_MS = 2_000;
 /** Interval between hellos to a new peer. It exceeds the round trip of a slow link. */
 const NEW_PEER_INTERVAL_MS = 1_000;
-/** Interval between hellos to an active peer, and the round of the Trickle timers. */
+/** The round of the Trickle timers, and so the shortest interval between routine hellos. */
 const HELLO_INTERVAL_MS = 5_000;
-/** The interval between quiet peers grows to 320 s. */
+/** The interval between routine hellos grows to 320 s. */
 const DOUBLINGS_MAX = 6;
 /** Interval between hellos to a seed, and to a peer that is inactive or overdue. */
 const PROBE_INTERVAL_MS = 2_000;
@@ -87,7 +86,6 @@ interface Peer {
   /** The token and the checksum in the peer's last hello. */
   token: string;
   checksum: string;
-  isQuiet: boolean;
   /** With the host, it is the address by which the layers above know the peer. */
   tcpPort: number;
   /** Incremented when the peer leaves, so that its earlier hellos cannot be replayed. */
@@ -204,7 +202,6 @@ export class PeerExchange {
     const isNew = peer.state !== 'active' || peer.token !== hello.token;
     peer.token = hello.token;
     peer.checksum = hello.checksum;
-    peer.isQuiet = hello.quiet === true;
     peer.tcpPort = hello.tcpPort ?? from.port;
     peer.askedAtMs = undefined;
     peer.isAsking ||= hello.asks === true;
@@ -230,8 +227,8 @@ export class PeerExchange {
 
   #filterActive(filter: RecipientFilter): Peer[] {
     return [...this.#peers.values()].filter(
-      ({ state, address: { host }, tcpPort: port, isQuiet }) =>
-        state === 'active' && filter({ address: { host, port }, isQuiet }),
+      ({ state, address: { host }, tcpPort: port }) =>
+        state === 'active' && filter({ address: { host, port } }),
     );
   }
 
@@ -276,7 +273,6 @@ export class PeerExchange {
       state: 'listed',
       token: '',
       checksum: '',
-      isQuiet: false,
       tcpPort: address.port,
       generation: 0,
       newAtMs: nowMs,
@@ -320,7 +316,7 @@ export class PeerExchange {
     peer.roundAtMs = peer.sentAtMs;
     peer.isAsking = false;
     if (peer.state !== 'active') this.#options.introduce?.(address, 'probe');
-    const asks = peer.isQuiet && (peer.state !== 'active' || peer.askedAtMs !== undefined);
+    const asks = peer.state !== 'active' || peer.askedAtMs !== undefined;
     const hello: Hello = { ...this.#buildHello(address, peer.token), ...(asks && { asks }) };
     if (peer.state !== 'active' || peer.checksum === this.#checksum) {
       send(address, hello);
@@ -359,8 +355,8 @@ const computeRetentionMs = ({ activeMs }: Peer): number =>
 const hasElapsed = (sinceMs: number, durationMs: number, nowMs: number): boolean =>
   nowMs - sinceMs + TICK_MS / 2 >= durationMs;
 
-const hasTimedOut = ({ isQuiet, askedAtMs, receivedAtMs }: Peer, nowMs: number): boolean =>
-  nowMs - (isQuiet ? (askedAtMs ?? nowMs) : receivedAtMs) > PEER_TIMEOUT_MS;
+const hasTimedOut = ({ askedAtMs }: Peer, nowMs: number): boolean =>
+  askedAtMs !== undefined && nowMs - askedAtMs > PEER_TIMEOUT_MS;
 
 const endRound = (peer: Peer, nowMs: number): void => {
   const { timer, isDue } = advanceTrickle(peer.trickle, DOUBLINGS_MAX);
@@ -373,10 +369,9 @@ const isHelloDue = (peer: Peer, nowMs: number, checksum: string): boolean =>
   peer.isAsking || hasElapsed(peer.sentAtMs, computeIntervalMs(peer, nowMs, checksum), nowMs);
 
 const computeIntervalMs = (peer: Peer, nowMs: number, checksum: string): number => {
-  const { state, newAtMs, receivedAtMs } = peer;
+  const { state, newAtMs, askedAtMs } = peer;
   if (nowMs - newAtMs < NEW_PEER_MS && peer.checksum !== checksum) return NEW_PEER_INTERVAL_MS;
-  if (state === 'active' && peer.isQuiet)
-    return peer.askedAtMs === undefined ? Number.POSITIVE_INFINITY : PROBE_INTERVAL_MS;
-  const isOverdue = nowMs - receivedAtMs > HELLO_INTERVAL_MS + 2 * TICK_MS;
-  return state === 'active' && !isOverdue ? HELLO_INTERVAL_MS : PROBE_INTERVAL_MS;
+  return state === 'active' && askedAtMs === undefined
+    ? Number.POSITIVE_INFINITY
+    : PROBE_INTERVAL_MS;
 };

@@ -36,9 +36,9 @@ export interface Hello {
   readonly echo: string;
   /** A checksum of the addresses of the sender and its active peers. */
   readonly checksum: string;
-  /** True if the sender has the feature `quiet` (`protocol/cluster/quiet-feature.ts`). */
+  /** Without this, release 0.11.0 expects a hello every five seconds. */
   readonly quiet?: true;
-  /** True if the sender waits for a hello in return. Only quiet peers ask each other. */
+  /** True if the sender waits for a hello in return. */
   readonly asks?: true;
   /** The sender's TCP port, if it differs from the port in `from`. */
   readonly tcpPort?: number;

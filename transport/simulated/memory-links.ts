@@ -77,8 +77,6 @@ export interface Host {
    * same partition.
    */
   side: number;
-  /** False if the host receives every broadcast, also one that is needed only by others. */
-  isQuiet: boolean;
   /** The message handler of the port that is currently open on this host. */
   receiver: Receiver | undefined;
 }

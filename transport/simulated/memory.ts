@@ -44,16 +44,12 @@ export class MemoryNetwork {
 
   /**
    * Returns the transport of the host `name`. A host has at most one open port. After that port
-   * closes, a new one can be opened at the same address, as after a restart. With
-   * `isQuiet: false`, it receives every broadcast, like a process of 0.10.0.
+   * closes, a new one can be opened at the same address, as after a restart.
    */
-  transport(name: string, { isQuiet = true } = {}): Transport {
+  transport(name: string): Transport {
     const host = this.#getOrCreateHost(name);
     return {
-      open: async (handlers) => {
-        host.isQuiet = isQuiet;
-        return this.#open(host, handlers);
-      },
+      open: async (handlers) => this.#open(host, handlers),
     };
   }
 
@@ -183,7 +179,6 @@ export class MemoryNetwork {
       multicastOrigin: { via: 'all', host: address.host },
       unicastOrigin: { via: 'one', host: address.host },
       side: 0,
-      isQuiet: true,
       receiver: undefined,
     };
     this.#hosts.push(host);

@@ -10,8 +10,7 @@
  * With seed peers, even that report costs a copy for each peer. Records are never removed, so a
  * process that has reported the same digest needs no repetition. A report is therefore repeated
  * only to the others that have announced themselves, which respond, and a district at rest sends
- * none. A longer interval would instead delay a revocation after an outage. A process that is not
- * quiet hears no equal report, and so reports in every interval.
+ * none. A longer interval would instead delay a revocation after an outage.
  */
 import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
@@ -144,7 +143,7 @@ export const keysMachine = setup({
       enqueue.assign({ reported: [...reported.filter((one) => !asked.includes(one)), ...asked] });
       const neededBy = asked.map(({ host, port }) => ({ host, port }));
       const message = { ...report, asks: true };
-      enqueue.emit({ type: 'wire.send', to: ALL, message, neededBy, isForQuiet: true });
+      enqueue.emit({ type: 'wire.send', to: ALL, message, neededBy });
     }),
     handleReport: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'keys.report');

@@ -9,13 +9,12 @@
  * if other nodes copy a dead peer from it, that peer's monitors mark it as failed again.
  *
  * An observer is in no node's view, and learns of failures from dead notices. It repairs its view in
- * the same way, but only with a quiet leader, because any other rejects the request.
+ * the same way.
  *
  * Rejected alternative: sending the whole view on every mismatch.
  */
 import type { Emitted, InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import { VIEW_MAX } from '../../../protocol/cluster/membership-messages.ts';
-import { isQuiet } from '../../../protocol/cluster/quiet-feature.ts';
 import { valueAt } from '../../collections/immutable-map.ts';
 import { type Context, isSelf, type Step, sizeOf } from './membership-state.ts';
 import { addToView, checkDeparture, checksumWithout } from './membership-view.ts';
@@ -32,7 +31,6 @@ export const shouldCompareViews = (
   event.view !== undefined &&
   event.from === context.leader &&
   event.from !== context.id &&
-  (!context.isObserver || valueAt(context.view, event.from)?.isQuiet === true) &&
   (context.mismatchSinceAt !== null || event.view !== expectedChecksum(context, event.from));
 
 /** True if this node is missing from the leader's membership view. */
@@ -76,7 +74,8 @@ export const sendViewParts = (
   event: InboundMessageOf<'membership.compare'>,
 ): Step => {
   if (context.leader !== context.id) return {};
-  const members = membersOf(context);
+  // Release 0.11.0 forms a star only with a leader that has this flag.
+  const members = membersOf(context).map((member) => ({ ...member, isQuiet: true }));
   const emits = computePartChecksums(ringEntriesOf(context)).flatMap(
     (checksum, part): Emitted[] => {
       if (checksum === event.prints[part]) return [];
@@ -96,7 +95,7 @@ export const mergeView = (context: Context, event: InboundMessageOf<'membership.
   if (event.from !== context.leader) return {};
   let { view, checksum } = context;
   const emits: Emitted[] = [];
-  for (const { node, ...peer } of event.members) {
+  for (const { node, isQuiet: _, ...peer } of event.members) {
     const { hasDeparted } = checkDeparture(context, node, { ...peer, at: event.at });
     const isKnown = (valueAt(view, node)?.incarnation ?? -1) >= peer.incarnation;
     if (isSelf(context, node) || hasDeparted || isKnown) continue;
@@ -128,10 +127,7 @@ const membersOf = (context: Context) => {
   const { host = '', port = 0 } = address ?? {};
   const others = view.map(([name, peer]) => ({ node: name, ...peer }));
   if (context.isObserver) return others;
-  return [
-    { node, incarnation, store, host, port, ...(isQuiet(context) && { isQuiet: true }) },
-    ...others,
-  ];
+  return [{ node, incarnation, store, host, port }, ...others];
 };
 
 const ringEntriesOf = (context: Context) =>

@@ -202,26 +202,17 @@ const withRepetition = ({ topology, notices = [] }: Context, outputs: readonly E
   return topology === 'star' && added.length > 0 ? { notices: [...notices, ...added] } : undefined;
 };
 
-const withoutQuietPeer = ({ quietPeers = [] }: Context, peer: string): string[] =>
-  quietPeers.filter((other) => other !== peer);
-
 /**
  * An observer in a mesh monitors everybody, but the others may still form a star. It sends no
  * heartbeats, to which they would reply, so it asks for theirs with a pulse.
  */
 const requestHeartbeats = (context: Context): { leaderlessBeats: number; request?: Send } => {
-  const { topology, leader, isUnicast, quietPeers = [], leaderlessBeats = 0 } = context;
+  const { id, ring, topology, leader, isUnicast, leaderlessBeats = 0 } = context;
   if (!isUnicast || topology !== 'mesh' || leader !== null) return { leaderlessBeats: 0 };
   if (leaderlessBeats < LEADER_WAIT_BEATS) return { leaderlessBeats: leaderlessBeats + 1 };
   const message = { type: 'detector.pulse' as const };
-  const request: Send = {
-    type: 'wire.send',
-    to: ALL,
-    message,
-    neededBy: quietPeers,
-    isForQuiet: true,
-  };
-  return { leaderlessBeats, request };
+  const neededBy = ring.flatMap((entry) => (entry.id === id ? [] : entry.id));
+  return { leaderlessBeats, request: { type: 'wire.send', to: ALL, message, neededBy } };
 };
 
 export const detectorSetup = setup({
@@ -288,15 +279,13 @@ export const detectorSetup = setup({
       assertEvent(event, 'membership.joined');
       const { peer, peerIncarnation, at: now } = event;
       const ring = withEntry(context.ring, entryOf(peer, peerIncarnation));
-      const quietPeers = [...withoutQuietPeer(context, peer), ...(event.isQuiet ? [peer] : [])];
       const { changes, outputs } = reassignMonitoredPeers(
-        { ...context, ring, quietPeers, peers: withoutKey(context.peers, peer) },
+        { ...context, ring, peers: withoutKey(context.peers, peer) },
         now,
       );
       enqueue.assign({
         ...changes,
         ring,
-        quietPeers,
         ...withoutStalledPeer(context, peer),
         ...(context.notices && { notices: withoutPair(context.notices, peer) }),
       });
@@ -308,10 +297,9 @@ export const detectorSetup = setup({
       assertEvent(event, 'membership.left');
       const { peer, at: now } = event;
       const ring = withoutEntry(context.ring, peer);
-      const quietPeers = withoutQuietPeer(context, peer);
-      const remaining = { ...context, ring, quietPeers, peers: withoutKey(context.peers, peer) };
+      const remaining = { ...context, ring, peers: withoutKey(context.peers, peer) };
       const { changes, outputs } = reassignMonitoredPeers(remaining, now);
-      enqueue.assign({ ...changes, ring, quietPeers, ...withoutStalledPeer(context, peer) });
+      enqueue.assign({ ...changes, ring, ...withoutStalledPeer(context, peer) });
       for (const output of outputs) enqueue.emit(output);
     }),
     recordTransport: enqueueActions(({ event, enqueue }) => {

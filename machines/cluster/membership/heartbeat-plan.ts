@@ -9,8 +9,7 @@
  *   and the leader by all. This is the plan of more than 16 nodes.
  *
  * A heartbeat to all costs one datagram on multicast, but one for each peer with seed peers. A star
- * needs a quiet leader (`quiet-feature.ts`), because any other reports no failures. It is limited to
- * small clusters, because the leader's load grows with every follower.
+ * is limited to small clusters, because the leader's load grows with every follower.
  */
 import type { Topology } from '../../../protocol/cluster/membership-messages.ts';
 import { ALL_TO_ALL_MAX } from '../../../protocol/cluster/membership-messages.ts';
@@ -25,8 +24,6 @@ export interface PlanInput {
   readonly ring: Ring;
   /** True if a broadcast is copied to each peer, as with seed peers. */
   readonly isUnicast?: boolean;
-  /** The peers in the view that have announced the feature `quiet`. */
-  readonly quietPeers?: readonly string[];
   /** An observer is on its own ring, but on no other node's. */
   readonly isObserver?: boolean;
 }
@@ -42,7 +39,7 @@ export interface HeartbeatPlan {
 }
 
 export const planHeartbeats = (input: PlanInput): HeartbeatPlan => {
-  const { id, ring, leader, isUnicast, quietPeers = [], isObserver, timing } = input;
+  const { id, ring, leader, isUnicast, isObserver, timing } = input;
   const expect = (peers: readonly string[], intervalMs = timing.beatMs) =>
     peers.map((peer) => [peer, intervalMs] as const);
   const isLeader = leader === id;
@@ -61,7 +58,7 @@ export const planHeartbeats = (input: PlanInput): HeartbeatPlan => {
   const monitored = new Map(expect(peers));
   if (isUnicast && isLeader)
     return { topology: 'star', monitors: null, monitored, reported: peers };
-  if (isUnicast && followed.some((peer) => quietPeers.includes(peer))) {
+  if (isUnicast && followed.length > 0) {
     const leaderOnly = new Map(expect(followed));
     return { topology: 'star', monitors: followed, monitored: leaderOnly, reported: [] };
   }

@@ -3,7 +3,6 @@
 import type { Emitted, InboundMessageOf, Only } from '../../../protocol/cluster/event.ts';
 import { ALL_TO_ALL_MAX } from '../../../protocol/cluster/membership-messages.ts';
 import type { Message } from '../../../protocol/cluster/messages.ts';
-import { isQuiet, QUIET_FEATURE } from '../../../protocol/cluster/quiet-feature.ts';
 import { ALL, type Send } from '../../../protocol/cluster/requests.ts';
 import type { ContractState } from '../../../protocol/cluster/timing-change.ts';
 import type { Contract, Timing } from '../../../protocol/district/timing.ts';
@@ -15,7 +14,6 @@ export interface Peer {
   readonly store: string;
   readonly host: string;
   readonly port: number;
-  readonly isQuiet?: boolean;
 }
 
 export interface MembershipInput {
@@ -115,7 +113,6 @@ export const buildAnnouncement = (
     asks,
     versions: [...context.versions],
     ...(context.features && !context.isObserver && { features: [...context.features] }),
-    ...(context.isObserver && isQuiet(context) && { features: [QUIET_FEATURE] }),
     contract: context.digests.contract,
     ...(context.digests.former.length > 0 && { former: [...context.digests.former] }),
     ...(context.digests.next !== null && { next: context.digests.next }),
@@ -127,7 +124,7 @@ export const buildAnnouncement = (
 
 /**
  * Builds the periodic announcement. Members that share a leader repair their views by its heartbeats,
- * so the quiet ones rarely need it (`actors/wire/announcer.ts`). Merges, the check for duplicate ids
+ * so they rarely need it (`actors/wire/announcer.ts`). Merges, the check for duplicate ids
  * and several alarms depend on it, but only between processes that are not in each other's view.
  */
 export const buildPeriodicAnnouncement = (context: Context) => {

@@ -5,7 +5,6 @@
 
 import type { Emitted, FactOf, InboundMessageOf, Only } from '../../../protocol/cluster/event.ts';
 import { VIEW_MAX } from '../../../protocol/cluster/membership-messages.ts';
-import { isQuiet } from '../../../protocol/cluster/quiet-feature.ts';
 import { isOutdatedNode } from '../../../protocol/cluster/required-features.ts';
 
 import { contractDifferences, contractDigest } from '../../../protocol/district/timing.ts';
@@ -96,7 +95,7 @@ const admit = (context: Context, event: Announce): Step => {
     port,
   };
   const isPeer = context.group !== '' && group === context.group && phase === 'member';
-  const entry = { incarnation, store, host, port, ...(isQuiet(event) && { isQuiet: true }) };
+  const entry = { incarnation, store, host, port };
   const { early = [] } = context;
   const isEarly = context.isObserver && context.group === '' && group !== '' && phase === 'member';
   if (isEarly && early.length < VIEW_MAX)
@@ -217,18 +216,14 @@ interface ViewUpdate {
 }
 
 /**
- * Returns the updated membership view and the events to emit after a peer has joined, restarted,
- * changed its address or turned out to be quiet.
+ * Returns the updated membership view and the events to emit after a peer has joined, restarted
+ * or changed its address.
  */
 export const addToView = ({ view, checksum }: ViewState, peer: string, entry: Peer): ViewUpdate => {
   const { incarnation, store, host, port } = entry;
   const existing = valueAt(view, peer);
   const isSame = existing?.incarnation === incarnation && existing.store === store;
-  const isKnown =
-    isSame &&
-    existing.host === host &&
-    existing.port === port &&
-    existing.isQuiet === entry.isQuiet;
+  const isKnown = isSame && existing.host === host && existing.port === port;
   const outputs: ViewUpdate['outputs'] = [];
   if (isKnown || (!existing && view.length >= VIEW_MAX)) {
     return { changed: { view, checksum }, outputs };
@@ -237,8 +232,14 @@ export const addToView = ({ view, checksum }: ViewState, peer: string, entry: Pe
     const reason = `restarted as incarnation ${incarnation}`;
     outputs.push({ type: 'membership.left', peer, how: 'restarted', reason });
   }
-  const joined = { peer, peerIncarnation: incarnation, store, host, port };
-  outputs.push({ type: 'membership.joined', ...joined, ...(entry.isQuiet && { isQuiet: true }) });
+  outputs.push({
+    type: 'membership.joined',
+    peer,
+    peerIncarnation: incarnation,
+    store,
+    host,
+    port,
+  });
   const before = existing ? entryOf(peer, existing.incarnation).checksum : 0;
   const after = entryOf(peer, incarnation).checksum;
   return {

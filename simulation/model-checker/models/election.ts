@@ -168,7 +168,6 @@ export const starElectionModel = (options: Options): Model => {
     store: storeOf(peer),
     host: peer,
     port: 1,
-    isQuiet: true,
   });
   return {
     ...model,

@@ -7,6 +7,7 @@ import {
 } from '../../../machines/district/proposals/leader-rules.ts';
 import { apply } from '../../../machines/district/replicated-state/apply-command.ts';
 import { traitsOf } from '../../../protocol/cluster/command-traits.ts';
+import * as descriptions from '../../../protocol/cluster/description-features.ts';
 import { findUnsupported, NODE_FEATURES } from '../../../protocol/cluster/features.ts';
 import type { Command, Member, State } from '../../../protocol/cluster/log-commands.ts';
 import { REQUIRED_FEATURES } from '../../../protocol/cluster/required-features.ts';
@@ -35,7 +36,7 @@ const propose = (state: State, command: Command) => ({
 
 test.each(REQUIRED_FEATURES)('a node without %s is refused, with the remedy', (missing) => {
   const features = NODE_FEATURES.filter((feature) => feature !== missing);
-  const text = `n3 lacks required features (${missing}): upgrade to Greenwave 0.10.0 or later`;
+  const text = `n3 lacks required features (${missing}): upgrade to Greenwave 0.11.0 or later`;
   expect(propose(current, admit(member(3, features)))).toEqual({
     problems: [expect.stringContaining(text)],
     code: 'nodeOutdated',
@@ -75,24 +76,29 @@ test('a cabinet’s limits apply only to commands that name its intersection', (
   }
 });
 
-describe.each<[string, Partial<Intersection>]>([
-  ['hasRings', { hasRings: false }],
-  ['singleEntry', { groups: crossroads.groups.map((one) => ({ ...one, singleEntry: true })) }],
-  [
-    'a detector',
-    { lanes: [{ id: 'a', speedMps: 9, advanceDetector: { calls: [], extends: [] } }] },
-  ],
-])('a description with %s', (_, fields) => {
-  const withFields = (k: number): Member => ({
-    ...member(k, NODE_FEATURES),
-    intersection: { ...crossroads, id: `x${k}`, node: `n${k}`, ...fields },
+// No field of this release needs a feature, so `hasRings` stands for one that does.
+describe('a description with a field that needs a feature', () => {
+  beforeEach(() => {
+    const isUsedBy = ({ hasRings }: Intersection) => hasRings !== undefined;
+    vi.spyOn(descriptions, 'DESCRIPTION_FEATURES', 'get').mockReturnValue([
+      { name: 'later', description: 'later fields', isUsedBy },
+    ]);
   });
-  const previous = NODE_FEATURES.filter((one) => one !== 'ringSettings');
+  afterEach(() => vi.restoreAllMocks());
+
+  const previous = NODE_FEATURES;
+  const features = [...previous, 'later'];
+  const upgraded = { voters: [], members: [member(1, features), member(2, features)] };
+  const withFields = (k: number): Member => ({
+    ...member(k, features),
+    intersection: { ...crossroads, id: `x${k}`, node: `n${k}`, hasRings: false },
+  });
+  const mixed = { voters: [], members: [member(1, features), member(2, previous)] };
   const refusal = (node: string) => [expect.stringContaining(`need a newer release on ${node}`)];
 
   test('is admitted only once every member can decode it', () => {
-    expect(propose(stateWith(previous), admit(withFields(3))).problems).toEqual(refusal('n2'));
-    expect(propose(current, admit(withFields(3))).problems).toEqual([]);
+    expect(propose(mixed, admit(withFields(3))).problems).toEqual(refusal('n2'));
+    expect(propose(upgraded, admit(withFields(3))).problems).toEqual([]);
   });
 
   test('cannot arrive by a merge or a change before that', () => {
@@ -102,15 +108,15 @@ describe.each<[string, Partial<Intersection>]>([
       records: [{ id: 'r', command: change, writes: [] }],
     };
     for (const command of [change, merge]) {
-      expect(findUnsupported(stateWith(previous), command)).toEqual(refusal('n2'));
-      expect(findUnsupported(current, command)).toEqual([]);
+      expect(findUnsupported(mixed, command)).toEqual(refusal('n2'));
+      expect(findUnsupported(upgraded, command)).toEqual([]);
     }
   });
 
   test('keeps out a node of the previous release', () => {
     const state = { voters: [], members: [withFields(1)] };
     expect(propose(state, admit(member(3, previous))).problems).toEqual(refusal('n3'));
-    expect(propose(current, admit(member(3, previous))).problems).toEqual([]);
+    expect(propose(upgraded, admit(member(3, previous))).problems).toEqual([]);
   });
 });
 

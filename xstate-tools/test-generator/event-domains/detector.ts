@@ -64,7 +64,7 @@ export const detector: EventDomain = {
     [
       receive({ type: 'wire.opened', host: '127.0.0.1', port: 6000, isUnicast: true }),
       clusterFormed,
-      receive({ ...joinedEvent('a'), isQuiet: true }),
+      receive(joinedEvent('a')),
       receive(joinedEvent('c')),
       receive({ type: 'election.elected', leader: 'a', term: 1 }),
       ...Array.from({ length: 3 }, () => wait),

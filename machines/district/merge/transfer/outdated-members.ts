@@ -14,7 +14,7 @@ export const findOutdatedMember = (state: State): string | undefined => {
   const [node] = listOutdatedNodes(state);
   return (
     node &&
-    `${node} of the other cluster lacks required features: upgrade it to Greenwave 0.10.0 or later, or retire it`
+    `${node} of the other cluster lacks required features: upgrade it to Greenwave 0.11.0 or later, or retire it`
   );
 };
 

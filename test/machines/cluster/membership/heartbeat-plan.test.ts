@@ -19,7 +19,6 @@ const plan = (id: string, ids: readonly string[], input: Partial<PlanInput>) =>
     timing: lan(),
     leader: 'n1',
     ring: [id, ...ids].reduce<Ring>((ring, node) => withEntry(ring, entryOf(node, 1)), []),
-    quietPeers: ids,
     ...input,
   });
 
@@ -56,10 +55,4 @@ describe.each([
       expect(isReported || others.every(({ monitored }) => monitored.has(failed))).toBe(true);
     }
   });
-});
-
-test('a leader that is not quiet reports no failures, so its followers stay in a mesh', () => {
-  const ids = listIds(5);
-  const { topology, monitors } = plan('n2', ids, { isUnicast: true, quietPeers: ids.slice(1) });
-  expect({ topology, monitors }).toEqual({ topology: 'mesh', monitors: null });
 });
