@@ -29,6 +29,7 @@ export default defineConfig({
     // No asset is inlined, so that the content security policy can forbid all inline content.
     assetsInlineLimit: 0,
     modulePreload: false,
+    reportCompressedSize: false,
     // The district's page has about 1.4 MB, and is usually served by the same host.
     chunkSizeWarningLimit: 2000,
     rolldownOptions: {

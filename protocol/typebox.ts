@@ -1,7 +1,6 @@
 /**
- * The only module that imports TypeBox at run time. The build replaces it with a single bundle
- * (`rolldown.config.ts`), because loading TypeBox's 700 modules one by one would double the time of
- * `import 'greenwave'`.
+ * The only module that imports TypeBox at run time. All bundles of the package share it, so a
+ * process loads TypeBox once.
  */
 import * as TypeBox from 'typebox';
 

@@ -3,16 +3,14 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { build } from 'vite';
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { connectLamps } from '../../cabinet/client.ts';
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import {
   createSafetyChecker,
   type LampObservation,
 } from '../../protocol/cabinet/lamp-safety-checker.ts';
-import { removeFolder } from '../remove-folder.ts';
+import { PROGRAM } from '../program.ts';
 import { waitFor } from '../wait-for.ts';
 import { waitForExit } from '../wait-for-exit.ts';
 import {
@@ -21,20 +19,6 @@ import {
   START_UP_MS,
   temporaryFolder,
 } from './quick-district.ts';
-
-const here = (path: string) => fileURLToPath(new URL(path, import.meta.url));
-const folder = here(`../../node_modules/.cache/greenwave-lamps-${process.pid}`);
-
-beforeAll(async () => {
-  await build({
-    configFile: false,
-    logLevel: 'error',
-    ssr: { noExternal: true },
-    build: { ssr: here('run-lamps.ts'), outDir: folder, emptyOutDir: true, minify: false },
-  });
-});
-
-afterAll(() => removeFolder(folder));
 
 interface Line extends LampObservation {
   readonly node: string;
@@ -50,7 +34,7 @@ const northOf = (line: Line | undefined): Lamp | undefined => {
 const start = (args: readonly string[], environment: NodeJS.ProcessEnv = {}) => {
   const child: ChildProcess = spawn(
     process.execPath,
-    [join(folder, 'run-lamps.js'), ...args, '--timing-warnings', 'none'],
+    [PROGRAM, 'lamps', ...args, '--timing-warnings', 'none'],
     {
       env: { ...process.env, XDG_STATE_HOME: temporaryFolder(), ...environment },
     },

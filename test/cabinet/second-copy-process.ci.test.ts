@@ -5,31 +5,17 @@
  */
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { build } from 'vite';
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { connectLamps } from '../../cabinet/client.ts';
 import { hostClock, hostTimestamp } from '../../cabinet/host/host-clock.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
 import { openCabinet } from '../../cabinet/server.ts';
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
-import { removeFolder } from '../remove-folder.ts';
 import { waitFor } from '../wait-for.ts';
 import { quickCrossing, temporaryFolder } from './quick-district.ts';
 
-const here = (path: string) => fileURLToPath(new URL(path, import.meta.url));
-const folder = here(`../../node_modules/.cache/greenwave-node-${process.pid}`);
-
-beforeAll(async () => {
-  await build({
-    configFile: false,
-    logLevel: 'error',
-    ssr: { noExternal: true },
-    build: { ssr: here('run-node.ts'), outDir: folder, emptyOutDir: true, minify: false },
-  });
-});
-afterAll(() => removeFolder(folder));
+const NODE_PROGRAM = join(import.meta.dirname, 'run-node.ts');
 
 const openAt = async (path: string) => {
   const checker = createSafetyChecker([quickCrossing()]);
@@ -56,7 +42,7 @@ const openAt = async (path: string) => {
 };
 
 const startNode = (path: string, incarnation: number) => {
-  const child = spawn(process.execPath, [join(folder, 'run-node.js'), path, `${incarnation}`]);
+  const child = spawn(process.execPath, [NODE_PROGRAM, path, `${incarnation}`]);
   let out = '';
   child.stdout.on('data', (bytes) => {
     out += bytes;

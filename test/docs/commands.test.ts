@@ -31,7 +31,7 @@ const optionsOf = (command: Command): Set<string> =>
   ]);
 
 const isCliScript = (script: string): boolean =>
-  scripts[script]?.startsWith('node dist/bin/greenwave.js') ?? false;
+  /^node (cli|dist\/bin)\/greenwave\./.test(scripts[script] ?? '');
 
 const invocations = pages.flatMap((page) =>
   codeIn(page).flatMap((code) => {

@@ -5,6 +5,7 @@
  * systemd does not need to be running. `systemd-analyze` lists the calls in a group such as
  * `@system-service`, and the filter is applied with libseccomp, which systemd also uses.
  */
+
 import { execFileSync } from 'node:child_process';
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
@@ -22,11 +23,11 @@ import { quickCrossing } from '../cabinet/quick-district.ts';
 import { blocksOf } from '../docs/blocks.ts';
 import { isReleased } from '../gateways/ntcip/cabinet-setup.ts';
 import { isSkipped, python } from '../network/prerequisites.ts';
+import { BUNDLED_PROGRAM } from '../program.ts';
 import { ROOT } from '../source-text.ts';
 import { httpRequest } from './metrics/http-client.ts';
 import { discoveryPort, type Process, Sandbox } from './processes.ts';
 
-const program = join(ROOT, 'dist/bin/greenwave.js');
 const filter = fileURLToPath(new URL('./system-call-filter.py', import.meta.url));
 
 /** Parses the settings of a systemd unit file, assuming that each key occurs only once. */
@@ -244,7 +245,7 @@ describe.skipIf(isSkipped('processes under the filters of the systemd units', mi
       // Retry, because the lamp driver refuses to clear a fault until one flash cycle has passed
       // since the repair.
       await vi.waitFor(() => {
-        const args = ['-c', command, process.execPath, program];
+        const args = ['-c', command, process.execPath, BUNDLED_PROGRAM];
         const output = execFileSync('sh', args, { cwd: sandbox.folder, encoding: 'utf8' });
         expect(output).toContain('Cleared: the intersection shows steady red');
       }, 20_000);

@@ -117,10 +117,7 @@ describe.skipIf(isSkipped('the installation under systemd', findMissingForContai
   () => {
     beforeAll(async () => {
       downloads = mkdtempSync(join(tmpdir(), 'greenwave-downloads-'));
-      await execute(process.execPath, [
-        join(ROOT, 'dist/tools/releases/pack-cabinet.js'),
-        downloads,
-      ]);
+      await execute(process.execPath, [join(ROOT, 'tools/releases/pack-cabinet.ts'), downloads]);
     });
     afterAll(() => removeFolder(downloads));
 
@@ -228,7 +225,7 @@ describe.skipIf(isSkipped('the installation under systemd', findMissingForContai
       async (context) => {
         const cabinet = await startCabinet(context);
         const previous = locatePrevious('.');
-        const pack = join(previous, 'dist/tools/releases/pack-cabinet.js');
+        const pack = join(previous, 'tools/releases/pack-cabinet.ts');
         await execute(process.execPath, [pack, join(cabinet.root, 'root')]);
         // Until the version is raised, both releases would take the same directory.
         await cabinet.run(

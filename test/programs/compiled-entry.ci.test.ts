@@ -3,7 +3,7 @@
  * browser bundle.
  */
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, globSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runInNewContext } from 'node:vm';
@@ -28,12 +28,7 @@ const createProject = (program: string, xstateVersion?: string): string => {
       dereference: true,
     });
   install('package.json', 'greenwave/package.json');
-  for (const path of [
-    'dist/library/compiled.js',
-    'dist/xstate-tools/compiler',
-    'dist/runtime/packages',
-    'dist/compiled.js',
-  ])
+  for (const path of globSync(['dist/*.js', 'dist/browser'], { cwd: ROOT }))
     install(path, `greenwave/${path}`);
   install('node_modules/xstate', 'xstate');
   install('node_modules/xstate', 'other-xstate');

@@ -13,7 +13,7 @@ test('a benchmark that exits kills the nodes that are still loading', async () =
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-bench-cluster-'));
   onTestFinished(() => removeFolder(folder));
   const [benchmark, benchNode] = [join(folder, 'benchmark.mjs'), join(folder, 'node.mjs')];
-  const module = pathToFileURL(resolvePackagePath('dist/tools/bench/cluster.js'));
+  const module = pathToFileURL(resolvePackagePath('tools/bench/cluster.ts'));
   writeFileSync(benchNode, `setTimeout(() => console.log('a node is still running'), 3000);`);
   writeFileSync(
     benchmark,

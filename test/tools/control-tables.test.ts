@@ -281,14 +281,14 @@ test("a module's digest covers what it imports, and no other code", () => {
   const folder = createFolder();
   const digestWith = (files: Record<string, string>) => {
     for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
-    return digestModule(join(folder, 'worker.js'));
+    return digestModule(join(folder, 'worker.ts'));
   };
   const digest = digestWith({
-    'worker.js': "import { run } from './run.js';",
-    'run.js': "import './worker.js'; await import('./planner.js');",
-    'planner.js': '1',
-    'command.js': '1',
+    'worker.ts': "import type { Options } from './command.ts';\nimport { run } from './run.ts';",
+    'run.ts': "import './worker.ts'; await import('./planner.ts');",
+    'planner.ts': '1',
+    'command.ts': '1',
   });
-  expect(digestWith({ 'command.js': '2' })).toBe(digest);
-  expect(digestWith({ 'planner.js': '2' })).not.toBe(digest);
+  expect(digestWith({ 'command.ts': '2' })).toBe(digest);
+  expect(digestWith({ 'planner.ts': '2' })).not.toBe(digest);
 });

@@ -47,14 +47,11 @@ describe('a baseline directory', () => {
     return directory;
   };
 
-  test.each([
-    ['the current layout', 'dist/index.js', 'dist/tools/bench/bench-node.js'],
-    ['the layout of version 0.1', 'dist/library/greenwave.js', 'dist/bench/bench-node.js'],
-  ])('may have %s', (_, library, benchNode) => {
-    const directory = createCheckout([library, benchNode]);
+  test('supplies its own library and benchmark node', () => {
+    const directory = createCheckout(['dist/index.js']);
     expect(baselineRevision(directory)).toMatchObject({
-      library: join(directory, library),
-      benchNode: join(directory, benchNode),
+      library: join(directory, 'dist/index.js'),
+      benchNode: join(directory, 'tools/bench/bench-node.ts'),
     });
   });
 

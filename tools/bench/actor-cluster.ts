@@ -12,7 +12,7 @@ import {
 import { MeasuredProcess } from './processes/measured-process.ts';
 import { createTempFolder, removeTempFolder } from './processes/scratch.ts';
 
-const PROGRAM = resolvePackagePath('dist/tools/bench/actor-member.js');
+const PROGRAM = resolvePackagePath('tools/bench/actor-member.ts');
 
 export class ActorCluster implements ForwardingCluster {
   readonly #folder = createTempFolder(true);

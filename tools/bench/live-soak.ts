@@ -8,15 +8,16 @@
  *
  *     npm run soak -- --only live --page-minutes 60
  */
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { fileURLToPath } from 'node:url';
 import Table from 'cli-table3';
 import { readDistrict, shippedDistrict } from '../../runtime/files/district-file.ts';
+import { resolvePackagePath } from '../../runtime/files/installation.ts';
 import { launchBrowser } from './browser.ts';
 import { createMemoryReader, cycleViews, hasGrown, type PageMemory } from './page-soak.ts';
 
@@ -38,7 +39,7 @@ interface Sample extends PageMemory {
   readonly upMb: number;
 }
 
-const program = fileURLToPath(new URL('../../bin/greenwave.js', import.meta.url));
+const program = resolvePackagePath('dist/bin/greenwave.js');
 
 /**
  * Writes a copy of the bundled district with different ports, so that it does not interfere with

@@ -3,7 +3,7 @@
  * scenario in a directory. All three are judged on the same seeds. Needs Python and SUMO's tools
  * (Debian: `sumo-tools`), with `SUMO_HOME` set.
  *
- *   node dist/tools/bench/retime-comparison.js FOLDER [--seeds 1..5] [--jobs 2]
+ *   node tools/bench/retime-comparison.ts FOLDER [--seeds 1..5] [--jobs 2]
  *     [--budget SECONDS | --runs COUNT] [--red-clearance SECONDS]
  */
 import { availableParallelism } from 'node:os';

@@ -8,12 +8,13 @@
  * Each simulation test runs `greenwave simulate` and prints the command line, so that it can be
  * reproduced.
  */
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
-import { fileURLToPath } from 'node:url';
 import Table from 'cli-table3';
 import { Command, InvalidArgumentError } from 'commander';
+import { resolvePackagePath } from '../../runtime/files/installation.ts';
 import { soakHeap } from './heap-soak.ts';
 import { soakLive } from './live-soak.ts';
 import { soakPage } from './page-soak.ts';
@@ -167,7 +168,7 @@ interface Summary {
   readonly violations: readonly unknown[];
 }
 
-const program = fileURLToPath(new URL('../../bin/greenwave.js', import.meta.url));
+const program = resolvePackagePath('dist/bin/greenwave.js');
 
 /**
  * Runs one simulation soak test to completion and returns its summary, even if invariants were

@@ -2,7 +2,7 @@
  * Compares the analysed delay of right turns with SUMO's, with and without turns on red, at a
  * pretimed T junction. The runs without turns on red show how far the two differ anyway.
  *
- * Usage: node dist/tools/bench/turns-on-red.js [SEEDS]
+ * Usage: node tools/bench/turns-on-red.ts [SEEDS]
  */
 import { readScenario } from '../../formats/sumo/scenario.ts';
 import { parseSynchroInput } from '../../formats/synchro/synchro-input.ts';

@@ -1,6 +1,6 @@
 /**
  * Takes the manual's picture of the Actors view: three real workers, after the job has moved. Run it
- * as `node dist/tools/docs/actors-picture.js`.
+ * as `node tools/docs/actors-picture.ts`.
  */
 import { resolvePackagePath } from '../../runtime/files/installation.ts';
 import { startLocalInspector } from '../../visualizer/server/local-inspector.ts';

@@ -51,7 +51,6 @@ import { rsmpAlarms, rsmpCharts, rsmpCommands, rsmpStatuses } from './rsmp-pages
 import { fieldsOf, formatShortType } from './schema-text.ts';
 import { TRAFFIC_SECTIONS } from './traffic-pages.ts';
 
-/** Package root, whether this file runs from source or from `dist/`. */
 const ROOT = resolvePackagePath('./');
 
 const timingTable = (): string => {

@@ -14,7 +14,6 @@ import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { findMachineFile } from '../../xstate-tools/test-generator/command/machine-file.ts';
 import { type Field, fieldsOf, formatShortType, formatType } from './schema-text.ts';
 
-/** Package root, whether this file runs from source or from `dist/`. */
 const ROOT = resolvePackagePath('./');
 
 /**

@@ -34,7 +34,7 @@ export class Coverage {
     const executed = new Set<string>();
     this.#session.post('Profiler.takePreciseCoverage', (_, response) => {
       for (const { url, functions } of response?.result ?? []) {
-        if (!url.includes('/dist/')) continue;
+        if (!url.endsWith('.ts')) continue;
         for (const { ranges } of functions) {
           for (const { startOffset, endOffset, count } of ranges) {
             if (count > 0) executed.add(`${url}:${startOffset}:${endOffset}`);

@@ -25,11 +25,7 @@ const HANG_TIMEOUT_MS = 45_000;
 const POLL_INTERVAL_MS = 500;
 const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 
-/**
- * Path of the compiled runner. It is used even if this file runs from source, because the child
- * process cannot execute TypeScript.
- */
-const runner = `${ROOT}dist/tools/mutation/run.js`;
+const runner = `${ROOT}tools/mutation/run.ts`;
 
 export interface MutationRun {
   readonly mutations: readonly Mutation[];

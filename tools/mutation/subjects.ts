@@ -9,7 +9,6 @@ import { allMachines } from '../../xstate-tools/test-generator/event-domains/all
 import { listDependencies } from '../build/source-imports.ts';
 import { type Mutation, Mutations } from './mutations.ts';
 
-/** Package root, whether this file runs from source or from `dist/`. */
 export const ROOT = resolvePackagePath('./');
 
 export const TEST_SUITES = ['generated', 'byHand'] as const;

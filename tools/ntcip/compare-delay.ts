@@ -1,5 +1,5 @@
 /**
- * `node dist/tools/ntcip/compare-delay.js UTDF.csv`: prints the delay under NTCIP steering and under
+ * `node tools/ntcip/compare-delay.ts UTDF.csv`: prints the delay under NTCIP steering and under
  * SUMO's NEMA controller, as a Markdown table. Exits with 1 unless adaptive steering has less delay
  * at three of the judged signals.
  */

@@ -1,4 +1,4 @@
-/** `node dist/tools/synchro/audit-retiming.js ORIGINAL RETIMED`: exits with 1 if it finds a problem. */
+/** `node tools/synchro/audit-retiming.ts ORIGINAL RETIMED`: exits with 1 if it finds a problem. */
 import { readFileSync } from 'node:fs';
 import { Command } from 'commander';
 import { auditRetiming } from './retiming-audit.ts';

@@ -69,7 +69,7 @@ const runWine = (...args: string[]): void => {
 };
 
 const runProgram = (name: string, argument: string): void =>
-  runWine(resolve(windowsNode), `Z:${resolvePackagePath(`dist/tools/wine/${name}.js`)}`, argument);
+  runWine(resolve(windowsNode), `Z:${resolvePackagePath(`tools/wine/${name}.ts`)}`, argument);
 
 try {
   installTarball();

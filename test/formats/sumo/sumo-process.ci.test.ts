@@ -7,13 +7,11 @@ import { once } from 'node:events';
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { build } from 'vite';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { findSumo, hasSumo } from '../../../formats/sumo/io/executables.ts';
 import { type SumoOptions, startSumo } from '../../../formats/sumo/sumo.ts';
 import { get } from '../../../formats/sumo/traci/commands.ts';
 import { simulation, trafficLight, vehicle } from '../../../formats/sumo/traci/variables.ts';
-import { removeFolder } from '../../remove-folder.ts';
 import {
   isInstalled,
   isProcessAlive,
@@ -164,15 +162,7 @@ describe.skipIf(!isInstalled)('SUMO', () => {
   test.each(['SIGKILL', 'SIGTERM'] as const)(
     'exits when its client process receives %s',
     async (signal) => {
-      const program = here(`../../../node_modules/.cache/greenwave-sumo-${process.pid}`);
-      onTestFinished(() => removeFolder(program));
-      await build({
-        configFile: false,
-        logLevel: 'error',
-        ssr: { noExternal: true },
-        build: { ssr: here('run-sumo.ts'), outDir: program, emptyOutDir: true, minify: false },
-      });
-      const client = spawn(process.execPath, [join(program, 'run-sumo.js'), '-c', config]);
+      const client = spawn(process.execPath, [here('run-sumo.ts'), '-c', config]);
       onTestFinished(() => void client.kill('SIGKILL'));
       const [line] = (await once(client.stdout.setEncoding('utf8'), 'data')) as [string];
       const pid = Number(line);

@@ -1,10 +1,12 @@
 /** Tests that the memory for counts grows with one node's rows, and not with those of all nodes. */
+
 import { execFile } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
+import { BUNDLED_PROGRAM } from '../../program.ts';
 
 test('17 weeks of 15-minute counts at four signals are read in a heap of 96 MB', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-counts-'));
@@ -22,7 +24,7 @@ test('17 weeks of 15-minute counts at four signals are read in a heap of 96 MB',
   writeFileSync(counts, lines.join('\n'));
   const { stdout } = await promisify(execFile)(process.execPath, [
     '--max-old-space-size=96',
-    'dist/bin/greenwave.js',
+    BUNDLED_PROGRAM,
     'retime',
     'examples/corridor/UTDF.csv',
     '--analyse-only',

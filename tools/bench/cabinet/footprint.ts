@@ -3,7 +3,7 @@
  * three intersections of the bundled district beside the bundled shared intersection, and prints
  * the lowest and the highest value among the cabinets of each. Needs Linux.
  *
- *     node dist/tools/bench/cabinet/footprint.js [SECONDS]
+ *     node tools/bench/cabinet/footprint.ts [SECONDS]
  */
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';

@@ -3,7 +3,7 @@
  * time. Each source has its own `greenwave inputs` and node, and the pulses are counted in that
  * node's event log. Also measures the CPU time and the memory of each `greenwave inputs`.
  *
- *     node dist/tools/bench/cabinet/inputs.js LOG.parquet [SECONDS]
+ *     node tools/bench/cabinet/inputs.ts LOG.parquet [SECONDS]
  *
  * Exits with code 1 if a count differs by more than 1 %, or a process uses more than 5 % of a core.
  */

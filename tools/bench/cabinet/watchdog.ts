@@ -1,8 +1,8 @@
 /**
  * Measures the watchdog pulse of `greenwave lamps`, with files in memory in place of pins.
  *
- *     node dist/tools/bench/cabinet/watchdog.js stops [SAMPLES]   time from a fault to the last edge
- *     node dist/tools/bench/cabinet/watchdog.js run [MINUTES]     gaps and false trips under a node
+ *     node tools/bench/cabinet/watchdog.ts stops [SAMPLES]   time from a fault to the last edge
+ *     node tools/bench/cabinet/watchdog.ts run [MINUTES]     gaps and false trips under a node
  *
  * The second form adds no load of its own. It exits with code 1 after a trip, and the first if a
  * pulse outlasts its fault by more than 100 ms.
@@ -20,7 +20,7 @@ import { summariseSamples } from '../statistics.ts';
 
 const STOP_MS_MAX = 100;
 const cli = resolvePackagePath('dist/bin/greenwave.js');
-const probe = new URL('./watchdog-probe.js', import.meta.url).href;
+const probe = new URL('./watchdog-probe.ts', import.meta.url).href;
 const print = (line: string) => process.stdout.write(`${line}\n`);
 
 interface Line {

@@ -15,10 +15,11 @@ export const digestScenario = (file: string): string => {
 
 /** Matches static and dynamic imports. A match inside a comment or a string only adds to the digest. */
 const IMPORT = /\b(?:from|import)\s*\(?\s*['"]([^'"\n]+)['"]/g;
+const TYPE_IMPORT = /^(?:import|export) type \{[^;]*;/gm;
 const PACKAGE_NAME = /^(@[^/]+\/)?[^/]+/;
 
 /**
- * Covers a built module, the modules that it imports directly or indirectly, and the versions of the
+ * Covers a module, the modules that it imports directly or indirectly, and the versions of the
  * packages that they import. A change to any other code keeps the digest.
  */
 export const digestModule = (entry: string): string => {
@@ -28,12 +29,12 @@ export const digestModule = (entry: string): string => {
   for (const file of files) {
     const text = readFileSync(file, 'utf8');
     parts.push(text);
-    for (const [, specifier = ''] of text.matchAll(IMPORT)) {
+    for (const [, specifier = ''] of text.replace(TYPE_IMPORT, '').matchAll(IMPORT)) {
       const isLocal = specifier.startsWith('.');
       const path = isLocal
         ? join(dirname(file), specifier)
         : resolvePackagePath(`node_modules/${PACKAGE_NAME.exec(specifier)?.[0]}/package.json`);
-      if (existsSync(path) && /\.(js|json)$/.test(path)) files.add(path);
+      if (existsSync(path) && /\.(ts|json)$/.test(path)) files.add(path);
     }
   }
   return computeDigest(parts.join('\n'));
@@ -41,4 +42,4 @@ export const digestModule = (entry: string): string => {
 
 /** The worker imports all the code that a run executes, and no command, web UI or table. */
 export const digestRunCode = (): string =>
-  digestModule(resolvePackagePath('dist/tools/bench/control/run-worker.js'));
+  digestModule(resolvePackagePath('tools/bench/control/run-worker.ts'));

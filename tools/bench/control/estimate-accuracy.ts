@@ -1,5 +1,5 @@
 /**
- * `node dist/tools/bench/control/estimate-accuracy.js DATA WORK`: compares the queues and waits that
+ * `node tools/bench/control/estimate-accuracy.ts DATA WORK`: compares the queues and waits that
  * vehicle detection estimates from loops with SUMO's true ones. The corridors run their existing
  * timing, so every build sees the same traffic.
  *

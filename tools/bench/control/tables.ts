@@ -1,5 +1,5 @@
 /**
- * `node dist/tools/bench/control/tables.js DATA WORK`: measures the traffic tables of
+ * `node tools/bench/control/tables.ts DATA WORK`: measures the traffic tables of
  * docs/design/benchmarks.md, prints them, and replaces each in `results.json` as soon as it is complete.
  * Exits with 1 if the results miss a target.
  */
@@ -64,7 +64,7 @@ const versionText = execFileSync(findSumo('sumo', process.env), ['--version'], {
 const sumo = /\d+\.\d+\.\d+/.exec(versionText)?.[0] ?? 'unknown';
 const memoise = openRunCache(join(work, `runs-sumo-${sumo}`));
 const pool = new WorkerPool<RunRequest, StudyFigures>(
-  fileURLToPath(new URL('run-worker.js', import.meta.url)),
+  fileURLToPath(new URL('run-worker.ts', import.meta.url)),
 );
 
 const listSeeds = (count: number) => Array.from({ length: trial.seeds ?? count }, (_, k) => k + 1);

@@ -1,5 +1,5 @@
 /**
- * `node dist/tools/bench/forecasts/figures.js [DISTRICT…]`: measures the accuracy of signal
+ * `node tools/bench/forecasts/figures.ts [DISTRICT…]`: measures the accuracy of signal
  * forecasts in each control mode. Uses the bundled district by default.
  */
 import Table from 'cli-table3';

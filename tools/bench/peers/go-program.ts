@@ -1,15 +1,11 @@
 /** Compiles the Go helper programs in this directory against libraries from Debian packages. */
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { createTempFolder } from '../processes/scratch.ts';
 
 /** Directory in which Debian packages install the sources of Go libraries. */
 export const GO_SOURCES = '/usr/share/gocode';
-
-/** Directory of the Go helper programs, resolved relative to `dist/tools/bench/peers/`. */
-const SOURCE_DIRECTORY = fileURLToPath(new URL('../../../../tools/bench/peers/', import.meta.url));
 
 /** Build directory. All programs share it, so that they share Go's build cache. */
 let folder: string | undefined;
@@ -20,7 +16,7 @@ const compile = async (name: string): Promise<string> => {
   // With modules disabled, Go uses only installed sources and downloads nothing.
   const settings = { GO111MODULE: 'off', GOPATH: GO_SOURCES, GOCACHE: join(folder, 'cache') };
   const env = { PATH: process.env['PATH'], ...settings };
-  const sources = [join(SOURCE_DIRECTORY, `${name}.go`), join(SOURCE_DIRECTORY, 'load.go')];
+  const sources = [join(import.meta.dirname, `${name}.go`), join(import.meta.dirname, 'load.go')];
   await promisify(execFile)('go', ['build', '-o', program, ...sources], { env });
   return program;
 };

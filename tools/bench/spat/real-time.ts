@@ -1,5 +1,5 @@
 /**
- * `node dist/tools/bench/spat/real-time.js [MINUTES]`: runs four intersections of the bundled
+ * `node tools/bench/spat/real-time.ts [MINUTES]`: runs four intersections of the bundled
  * district with traffic, one under each control, and `greenwave spat` in the ETSI form. `tshark`
  * decodes every message, and states and times are compared with the lamp drivers' journal. Exits
  * with code 1 after a malformed field or a broken promise.

@@ -3,7 +3,7 @@
  * multicast, and that of etcd. Real nodes with keys run on different loopback addresses, and nftables
  * counts their IP packets. It must run in a network namespace of its own:
  *
- *     unshare -n node dist/tools/bench/suite/seed-peer-traffic.js [NODES] [SECONDS] [BEAT_MS]
+ *     unshare -n node tools/bench/suite/seed-peer-traffic.ts [NODES] [SECONDS] [BEAT_MS]
  */
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
