@@ -5,6 +5,7 @@
  * A module can be bound to only one XState, so the library, `greenwave/cluster`, the browser's entry
  * points and the commands are separate bundles.
  */
+import { cpSync } from 'node:fs';
 import { builtinModules } from 'node:module';
 import { basename } from 'node:path';
 import type { BuildOptions, Plugin } from 'rolldown';
@@ -76,6 +77,21 @@ const comments = { legal: true, annotation: false, jsdoc: false };
 /** Where `tsc` emits a declaration file for each module. */
 export const EMITTED_TYPES = 'dist/emitted-types';
 
+/**
+ * Copies the declarations of TypeBox. They cannot be bundled, because the bundler gives its
+ * namespaces the names of its type parameters.
+ */
+const copyTypeBoxTypes: Plugin = {
+  name: 'typebox-types',
+  renderChunk: (code) =>
+    code.replace(/(?<=from |import\()"typebox(\/\w+)?"/g, '"./typebox-types$1/index.mjs"'),
+  writeBundle: () =>
+    cpSync('node_modules/typebox/build', 'dist/typebox-types', {
+      recursive: true,
+      filter: (path) => !/\.mjs$|build[\\/](compile|format|value)$/.test(path),
+    }),
+};
+
 /** The declarations of the entry points, with those of the bundled packages that they name. */
 export const declarations = {
   ...common,
@@ -85,9 +101,9 @@ export const declarations = {
       `${EMITTED_TYPES}/${file.replace(/ts$/, 'd.ts')}`,
     ]),
   ),
-  external: matchPackages(installed),
+  external: matchPackages([...installed, 'typebox']),
   // The inputs are declarations already, so the generator never runs.
-  plugins: [licences, dts({ dtsOnly: true, generator: 'oxc', tsconfig: false })],
+  plugins: [licences, dts({ dtsOnly: true, generator: 'oxc', tsconfig: false }), copyTypeBoxTypes],
   // The inferred type of a machine has the type arguments of this build's XState. With an earlier
   // XState, it becomes `any`, instead of failing a project that does not set `skipLibCheck`.
   output: { dir: 'dist', postBanner: '// @ts-nocheck' },
