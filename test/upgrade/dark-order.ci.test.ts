@@ -39,6 +39,13 @@ test.skipIf(!hasPreviousRelease())(
       readDarkHost()
         .slice(since)
         .filter((lamps) => lamps.includes('green')).length;
+    const listTopologies = () =>
+      [...district.nodes.values()].map(
+        ({ lines }) =>
+          lines
+            .flatMap((line) => (line.kind === 'fact' ? line.event : []))
+            .findLast((event) => event.type === 'detector.topologyChanged')?.topology,
+      );
 
     // A peer would end a cabinet's wait unnoticed. So the peers are suspended until the upgraded
     // cabinet shows what its own store tells it to.
@@ -60,6 +67,7 @@ test.skipIf(!hasPreviousRelease())(
       await expect
         .poll(async () => (await district.status()).groups, POLLING)
         .toMatchObject([{ failuresTolerated: 1 }]);
+      await expect.poll(listTopologies, POLLING).toEqual(['star', 'star', 'star']);
     }
     for (const { lines } of district.nodes.values()) {
       const statuses = lines.flatMap((line) => (line.kind === 'startup' ? line.status : []));

@@ -49,7 +49,9 @@ export const runController = async (
   stack.defer(agent.close);
   const folder = stack.use(mkdtempDisposableSync(join(tmpdir(), 'greenwave-controller-')));
   const traffic = await startTraffic(controller, options, folder.path);
-  stack.defer(async () => void (await traffic.close?.()));
+  stack.defer(async () => {
+    await traffic.close?.();
+  });
   const log = options.eventLog === undefined ? undefined : openLog(options.eventLog);
   if (log !== undefined) stack.defer(() => closeSync(log));
   const [startMs, toLocal] = [Date.now(), createLocalTimeConverter()];
