@@ -32,8 +32,6 @@ const expectedLanes = Type.Array(
     lane: text,
     /** The share of the link from a neighbouring intersection that the vehicles fill, up to 1. */
     storageRatio: Type.Optional(Type.Number()),
-    /** Deprecated and no longer set: the vehicles include those beyond the lane's loops. */
-    queueAgeS: Type.Optional(Type.Number()),
     /** True if a vehicle has just left the lane. */
     isDischarging: Type.Optional(Type.Boolean()),
     /** The measured discharge headway while one of these signal groups has a permissive green. */
