@@ -338,7 +338,11 @@ describe('every file', () => {
     expect(pathsOf(all.filter(({ bare }) => /(:|<|\bas|\|)\s*any\b/.test(bare)))).toEqual([]);
     const suppressed = /@ts-(ignore|expect-error|nocheck)|biome-ignore|eslint-disable/;
     // The build writes such a comment into generated declarations.
-    const exempt = ['test/tidy.test.ts', 'tools/build/xstate-imports.ts'];
+    const exempt = [
+      'test/tidy.test.ts',
+      'tools/build/bundles.ts',
+      'test/programs/package.ci.test.ts',
+    ];
     const rest = all.filter(({ path }) => !exempt.includes(path));
     expect(pathsOf(rest.filter(({ text }) => suppressed.test(text)))).toEqual([]);
   });

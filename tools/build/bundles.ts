@@ -5,13 +5,12 @@
  * A module can be bound to only one XState, so the library, `greenwave/cluster`, the browser's entry
  * points and the commands are separate bundles.
  */
-import { cpSync } from 'node:fs';
+import { cpSync, readFileSync } from 'node:fs';
 import { builtinModules } from 'node:module';
 import { basename } from 'node:path';
 import type { BuildOptions, Plugin } from 'rolldown';
 import { esmExternalRequirePlugin } from 'rolldown/plugins';
 import { dts } from 'rolldown-plugin-dts';
-import manifest from '../../package.json' with { type: 'json' };
 import { writeLicences } from './licence-file.ts';
 import { BUNDLED_XSTATE, chooseXState, SAME_MINOR_VERSION } from './xstate-choice.ts';
 
@@ -62,7 +61,7 @@ const importFrom = (folder: string, files: readonly string[], extension = 'js'):
 const importBuiltins = () => esmExternalRequirePlugin({ external: [/^node:/, ...builtinModules] });
 
 const matchPackages = (names: readonly string[]) => new RegExp(`^(${names.join('|')})($|/)`);
-const installed = Object.keys(manifest.dependencies);
+const installed = Object.keys(JSON.parse(readFileSync('package.json', 'utf8')).dependencies);
 const licences = writeLicences('dist/THIRD-PARTY-LICENSES.txt');
 const common = {
   platform: 'node',
