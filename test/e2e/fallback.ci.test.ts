@@ -1,7 +1,7 @@
 /**
  * Kills every node in turn, suspends one, kills all at once, and judges the lamp driver's journal.
- * By default the district has a cycle of a few seconds. `GREENWAVE_OUTAGE_S=300` runs the bundled
- * district instead, with all nodes dead for that long.
+ * The small size has a cycle of a few seconds. The full size runs the bundled district instead, with
+ * all nodes dead for five minutes.
  */
 import { readFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -11,10 +11,11 @@ import type { DistrictFile, Intersection } from '../../protocol/district/distric
 import type { Plan } from '../../protocol/district/plan.ts';
 import { listAllReds } from '../../simulation/timing-check/rules-oracle.ts';
 import { quickCrossing } from '../cabinet/quick-district.ts';
+import { sized } from '../size.ts';
 import { discoveryPort, type Process, Sandbox } from './processes.ts';
 
-const OUTAGE_S = process.env['GREENWAVE_OUTAGE_S'];
-const OUTAGE_MS = Number(OUTAGE_S ?? 15) * 1000;
+const IS_FULL_SIZE = sized(false, true);
+const OUTAGE_MS = sized(15_000, 300_000);
 const WAIT_MS = 120_000;
 
 let sandbox: Sandbox;
@@ -84,7 +85,7 @@ test(
   'signals keep their cycle and offsets without nodes, until a technician makes them flash',
   async () => {
     const district: DistrictFile = {
-      ...(OUTAGE_S
+      ...(IS_FULL_SIZE
         ? JSON.parse(readFileSync('districts/arterial.json', 'utf8'))
         : createQuickDistrict()),
       name: `fallback-${process.pid}`,
@@ -139,7 +140,7 @@ test(
     await lamps.until('the end of the outage', isOver, OUTAGE_MS + WAIT_MS);
     const thirdCycleMs = killedMs + 2 * plan.cycleS * 1000;
     const spreadMs = measureOffsetSpreadMs(lamps, district, plan, thirdCycleMs);
-    if (OUTAGE_S) console.log(`the offsets are within ${Math.round(spreadMs)} ms of the plan`);
+    if (IS_FULL_SIZE) console.log(`the offsets are within ${Math.round(spreadMs)} ms of the plan`);
     expect(spreadMs).toBeLessThan(1000);
     for (const intersection of intersections) {
       const { id, groups } = intersection;
@@ -147,7 +148,8 @@ test(
       expect(shown.filter((line) => Object.values(line.lamps).some(isFlashing))).toEqual([]);
       const changes = shown.map(({ t, lamps }) => ({ atMs: t, lamps }));
       const excessesMs = listAllReds(intersection, changes).map(({ excessMs }) => excessMs);
-      if (OUTAGE_S) console.log(`${id}: all-red is at most ${Math.max(...excessesMs)} ms too long`);
+      if (IS_FULL_SIZE)
+        console.log(`${id}: all-red is at most ${Math.max(...excessesMs)} ms too long`);
       expect(Math.max(...excessesMs)).toBeLessThan(5_000);
       for (const group of groups)
         expect(listGreenStartsMs(lamps, id, group.id).at(-1)).toBeGreaterThan(thirdCycleMs);

@@ -30,7 +30,7 @@ import { sized } from '../size.ts';
 import { type Process, Sandbox } from './processes.ts';
 
 /** How often each fault is injected. */
-const ROUNDS = sized(1, 5);
+const ROUNDS = sized(1, 8);
 const BACKUP_TIME_S = 3;
 const START_MS = 60_000;
 

@@ -5,9 +5,10 @@ import { findConflictWarnings } from '../../../protocol/district/conflict-warnin
 import { greenGroupsOf } from '../../../protocol/district/queries.ts';
 import { findTimingWarnings } from '../../../protocol/district/timing-warnings.ts';
 import { createSimulation } from '../../../simulation/district/simulation.ts';
+import { sized } from '../../size.ts';
 import { createRandomJunction, design } from './sites.ts';
 
-const SITES = Number(process.env['DESIGN_SITES'] ?? 8);
+const SITES = sized(8, 80);
 const junctions = ['left', 'right'].flatMap((side) =>
   Array.from({ length: SITES }, (_, seed) => createRandomJunction(100 + seed, side)),
 );

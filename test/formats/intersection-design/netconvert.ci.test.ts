@@ -11,12 +11,13 @@ import { resolveSite } from '../../../formats/intersection-design/resolve-site.t
 import { findSumo, hasSumo } from '../../../formats/sumo/io/executables.ts';
 import { hasPair } from '../../../protocol/district/signal-rules.ts';
 import { temporaryFolder } from '../../cabinet/quick-district.ts';
+import { sized } from '../../size.ts';
 import { createRandomJunction, design } from './sites.ts';
 
 const canRun = hasSumo('netconvert', process.env);
 if (!canRun) console.warn('skipped because netconvert is not installed: comparison of conflicts');
 
-const SITES = Number(process.env['NETCONVERT_SITES'] ?? 10);
+const SITES = sized(10, 100);
 const ARM_LENGTH_M = 200;
 
 /** Splits `W_0` or `E-exit_1` into its arm and its lane, counting the footway as lane 0. */

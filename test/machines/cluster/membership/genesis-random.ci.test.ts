@@ -10,6 +10,7 @@ import type { Message } from '../../../../protocol/cluster/messages.ts';
 import type { Write } from '../../../../protocol/cluster/requests.ts';
 import { createRandom } from '../../../../simulation/district/random.ts';
 import { applyWrite, type Disk, recover } from '../../../../simulation/model-checker/disk-model.ts';
+import { sized } from '../../../size.ts';
 import { MachineRunner, receivedFrom } from '../../machine-runner.ts';
 import { input, settled, sighted } from './genesis-fixtures.ts';
 
@@ -27,8 +28,7 @@ interface Envelope {
   readonly message: Message;
 }
 
-/** `GENESIS_SEEDS=50` runs fifty times as many seeds. */
-const SEED_FACTOR = Number(process.env['GENESIS_SEEDS'] ?? 1);
+const SEED_FACTOR = sized(1, 20);
 /** Maximum number of messages in flight, per node. */
 const IN_FLIGHT_MAX = 4;
 /** Short timeouts, so that proposers overlap and their ballots compete. */

@@ -6,10 +6,10 @@
 import { expect, test } from 'vitest';
 import * as rights from '../../../../machines/district/commands/right-of-way.ts';
 import * as state from '../../../../machines/district/replicated-state/apply-command.ts';
+import { sized } from '../../../size.ts';
 import { RightsSimulation, STEPS } from './rights-simulation.ts';
 
-/** `RIGHTS_SEEDS=50` runs fifty times as many simulations. */
-const SEED_FACTOR = Number(process.env['RIGHTS_SEEDS'] ?? 1);
+const SEED_FACTOR = sized(1, 50);
 const SIMULATIONS = 1000 * SEED_FACTOR;
 
 test('two conflicting signal groups are never lit together in any simulation', {

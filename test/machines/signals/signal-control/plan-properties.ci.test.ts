@@ -1,7 +1,6 @@
 /**
  * Property test of actuated coordination. Generated ring-and-barrier plans run with random calls, and
- * an independent oracle compares the lamps with the timing sheet. Set `SEEDS` to run more seeds, and
- * `FIRST_SEED` to start elsewhere.
+ * an independent oracle compares the lamps with the timing sheet.
  */
 import { expect, test } from 'vitest';
 import { checkIntersection, checkPlan } from '../../../../protocol/district/check-intersection.ts';
@@ -11,12 +10,12 @@ import {
   type TimingSheet,
 } from '../../../../simulation/timing-check/plan-oracle.ts';
 import { findBrokenRules } from '../../../../simulation/timing-check/rules-oracle.ts';
+import { listSeeds, sized } from '../../../size.ts';
 import { seeded } from '../../../transport/seeded-random.ts';
 import { drawRingPlan, type ExtraStages } from './random-ring-plan.ts';
 import { runRingPlan } from './ring-plan-run.ts';
 
-const SEEDS = Number(process.env['SEEDS'] ?? 10);
-const FIRST_SEED = Number(process.env['FIRST_SEED'] ?? 0);
+const SEEDS = sized(10, 100);
 
 /** Finds permissive overlaps beside a red through signal. Conflicts by phase hide most overlaps. */
 const findTurnsOnRed = ({ overlaps }: TimingSheet, { changes }: PlanRecord): string[] =>
@@ -50,7 +49,7 @@ test.each<ExtraStages>(['rings', 'maximal', 'phased'])(
   'generated plans with %s stages are run as written',
   { timeout: SEEDS * 120_000 },
   (extra) => {
-    const failures = Array.from({ length: SEEDS }, (_, k) => FIRST_SEED + k).flatMap((seed) =>
+    const failures = listSeeds(0, SEEDS).flatMap((seed) =>
       findFailures(seed, extra)
         .slice(0, 1)
         .map((failure) => `seed ${seed}: ${failure}`),

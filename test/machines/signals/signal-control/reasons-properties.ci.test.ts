@@ -1,6 +1,5 @@
 /**
- * Property tests of the reasons for which greens end. Set `SEEDS` to run more seeds, and
- * `FIRST_SEED` to start elsewhere.
+ * Property tests of the reasons for which greens end.
  */
 import { expect, test } from 'vitest';
 import { createControllerEvents } from '../../../../formats/event-log/recording/controller-events.ts';
@@ -10,6 +9,7 @@ import type { Control, Intersection } from '../../../../protocol/district/distri
 import { numbersOf } from '../../../../protocol/district/numbers.ts';
 import type { TestBench } from '../../../../simulation/timing-check/test-bench.ts';
 import { PHRASES } from '../../../../visualizer/views/intersection/explanations.ts';
+import { listSeeds, sized } from '../../../size.ts';
 import { seeded } from '../../../transport/seeded-random.ts';
 import { between } from './random-intersection.ts';
 import { drawRingPlan } from './random-ring-plan.ts';
@@ -17,9 +17,8 @@ import { runRandomly } from './random-run.ts';
 import { findFalseReasons } from './reasons-oracle.ts';
 import { runRingPlan } from './ring-plan-run.ts';
 
-const SEEDS = Number(process.env['SEEDS'] ?? 6);
-const FIRST_SEED = Number(process.env['FIRST_SEED'] ?? 0);
-const seeds = Array.from({ length: SEEDS }, (_, k) => FIRST_SEED + k);
+const SEEDS = sized(6, 60);
+const seeds = listSeeds(0, SEEDS);
 
 /** Returns the events 4 to 6 that the node of a test bench logs. */
 const readEventLog = (intersection: Intersection, { changes, reports }: TestBench) => {

@@ -2,18 +2,17 @@
  * Property test of the signal timing rules. Random intersections run under every kind of control,
  * with random traffic, preemptions, transit priority, overrides and faults. The lamp driver must
  * accept every sequence, and neither the safety checker nor the oracles may find a broken rule.
- * Set `SEEDS` to run more seeds, and `FIRST_SEED` to start elsewhere.
  */
 import { expect, test } from 'vitest';
 import { checkIntersection } from '../../../../protocol/district/check-intersection.ts';
 import type { Control } from '../../../../protocol/district/district.ts';
 import { findBrokenRules } from '../../../../simulation/timing-check/rules-oracle.ts';
+import { sized } from '../../../size.ts';
 import { drawRingLayout } from './random-rings.ts';
 import { type RandomRun, runRandomly } from './random-run.ts';
 import { findMissingService } from './rules-service.ts';
 
-const SEEDS = Number(process.env['SEEDS'] ?? 6);
-const FIRST_SEED = Number(process.env['FIRST_SEED'] ?? 0);
+const SEEDS = sized(6, 100);
 /** The delays of late timers add up, and the driver lets a green start this late. */
 const LATE_TOLERANCE_MS = 1000;
 const ROUNDING_MS = 3;
@@ -54,7 +53,7 @@ test.each<[Control, number]>([
   (control, remainder) => {
     const modes = new Set<string>();
     const failures = Array.from({ length: SEEDS }, (_, k) => {
-      const seed = 4 * (FIRST_SEED + k) + remainder;
+      const seed = 4 * k + remainder;
       const run = runRandomly(seed, control);
       for (const { mode } of run.cabinet.stages) modes.add(mode);
       const [failure] = findFailures(run);
@@ -66,8 +65,7 @@ test.each<[Control, number]>([
 );
 
 test('free signals with rings break no rule', { timeout: SEEDS * 200_000 }, () => {
-  const failures = Array.from({ length: Math.ceil(SEEDS / 2) }, (_, k) => {
-    const seed = FIRST_SEED + k;
+  const failures = Array.from({ length: Math.ceil(SEEDS / 2) }, (_, seed) => {
     const [failure] = findFailures(runRandomly(seed, 'actuated', drawRingLayout(seed)));
     return failure === undefined ? [] : [`seed ${seed}: ${failure}`];
   });

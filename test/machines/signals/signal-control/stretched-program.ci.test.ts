@@ -2,7 +2,7 @@
  * Property test of stretched timetables. Random intersections change between random plans of
  * automatic retiming, at random times and with late timers. The lamp driver must accept every
  * sequence, the oracle must find no broken rule, and each signal group must gain or lose exactly
- * what its stages do. Set `SEEDS` to run more seeds.
+ * what its stages do.
  */
 import { expect, test } from 'vitest';
 import { STRETCHING_NAME } from '../../../../machines/district/commands/plan-ids.ts';
@@ -23,13 +23,14 @@ import {
   findBrokenRules,
   type LampChange,
 } from '../../../../simulation/timing-check/rules-oracle.ts';
+import { sized } from '../../../size.ts';
 import { seeded } from '../../../transport/seeded-random.ts';
 import type { Random } from '../../any-intersection.ts';
 import { startLateBench } from '../../late-bench.ts';
 import { between, randomIntersection } from './random-intersection.ts';
 import { randomCycleGreens } from './random-plans.ts';
 
-const SEEDS = Number(process.env['SEEDS'] ?? 12);
+const SEEDS = sized(12, 120);
 const ATTEMPTS_MAX = 200;
 const LATE_TOLERANCE_MS = 1000;
 const TRANSITION_CYCLES = 12;
