@@ -18,6 +18,7 @@ import {
 } from '../../tools/bench/forecasts/forecast-evaluation.ts';
 import { externalData } from '../external-data.ts';
 import { timed } from '../machines/signals/shared-intersection/timed-intersection.ts';
+import { sized } from '../size.ts';
 
 const createDistrictWith = (control: Control): District => {
   const plain = createDistrict(3);
@@ -136,7 +137,7 @@ describe('every lamp change occurs within its forecast bounds, even after preemp
 describe.skipIf(!existsSync(externalData('scenarios')))(
   'on a street that did not set the confidences',
   () => {
-    test.each<Control>(['adaptive', 'actuated'])(
+    test.each(sized<Control[]>(['adaptive'], ['adaptive', 'actuated']))(
       '%s forecasts are right at least as often as they claim',
       async (control) => {
         const imported = await importSumo(externalData('scenarios/cologne3/cologne3.sumocfg'));

@@ -21,6 +21,7 @@ describe.runIf(existsSync(tempe))('Tempe', () => {
   const exceptions = ['47', '54', '95', '209', '507', '514', '537'];
 
   const sample = sized(['5', '47', '93', '106', '159', '162'], undefined);
+  const only = sample && { only: sample };
   const isJudged = ({ id }: { id: string }) => sample?.includes(id) ?? true;
   const expected = exceptions.filter((id) => isJudged({ id }));
 
@@ -28,7 +29,7 @@ describe.runIf(existsSync(tempe))('Tempe', () => {
     'the controllers are within 1 s of the file, except for known reasons: %s',
     (mode) => {
       const text = readFileSync(tempe, 'utf8');
-      const { district } = importUtdf(text, { name: 'tempe' });
+      const { district } = importUtdf(text, { name: 'tempe', ...only });
       const controllers = readUtdfControllers(text);
       const verdicts = controllers
         .filter(isJudged)
@@ -51,7 +52,7 @@ describe.runIf(existsSync(tempe))('Tempe', () => {
       progression: 'least-delay',
     }).text;
     const plans = [text, retimed].flatMap((one, k) => listTimingPlans(readTables(one), `plan${k}`));
-    const { district } = importUtdf(text, { name: 'tempe', plans });
+    const { district } = importUtdf(text, { name: 'tempe', plans, ...only });
     const controllers = readUtdfControllers(retimed);
     const changed = controllers.filter(isJudged).filter(({ cycleS }) => cycleS === 100);
     expect(changed).toHaveLength(sized(6, 170));

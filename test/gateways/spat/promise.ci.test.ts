@@ -5,6 +5,7 @@
  */
 import { describe, expect, it } from 'vitest';
 import { CONTROLS, type Control } from '../../../protocol/district/district.ts';
+import type { District } from '../../../protocol/district/resolved-district.ts';
 import { readDistrict, shippedDistrict } from '../../../runtime/files/district-file.ts';
 import { createSharedDistrict } from '../../../simulation/district/shared-district.ts';
 import { timed } from '../../machines/signals/shared-intersection/timed-intersection.ts';
@@ -69,10 +70,12 @@ const mixed = arterial.intersections.map((one, k) => ({
   control: CONTROLS[k] ?? 'coordinated',
 }));
 
-it.each([
+const districts: [string, District][] = [
   ['the arterial with every control', { ...arterial, intersections: mixed }],
   ['shared intersections', createSharedDistrict([2, 3])],
-])('the promise holds in %s', async (_, district) => {
+];
+
+it.each(districts.slice(0, sized(1, 2)))('the promise holds in %s', async (_, district) => {
   for (const { violations, counts } of await judgeDistrict(district, {
     seed: 2,
     lengthS: sized(200, 420),

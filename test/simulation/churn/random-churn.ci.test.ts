@@ -11,6 +11,7 @@ test.each(SEEDS)('members keep a leader while they come and go (seed %i)', async
   for (const [kind, count] of Object.entries(counts)) if (count > 0) reached.add(kind);
 });
 
-test('the seeds reach dead clusters and merges', () => {
-  expect([...reached]).toEqual(expect.arrayContaining(['commits', 'abandonments', 'merges']));
+test('the seeds reach commits, and at full size also dead clusters and merges', () => {
+  const kinds = sized(['commits'], ['commits', 'abandonments', 'merges']);
+  expect([...reached]).toEqual(expect.arrayContaining(kinds));
 });

@@ -19,7 +19,7 @@ import { isCompiled } from '../../../xstate-tools/compiler/compiled-machine.ts';
 const names = Object.keys(nodeMachines) as (keyof typeof nodeMachines)[];
 
 const usesStepper = ({ task }: TestContext): boolean =>
-  !task.file.projectName?.endsWith(':reference');
+  !task.file.name.includes('simulation/reference/');
 
 /** Returns the machines that a simulated node is running. */
 const runningMachines = async (options: Partial<SimulationOptions>): Promise<AnyStateMachine[]> => {
@@ -41,7 +41,7 @@ test('a simulated node runs the exported machines if `reference` is set', async 
   for (const [index, name] of names.entries()) expect(machines[index]).toBe(nodeMachines[name]);
 });
 
-test('the model checker’s copies are compiled, except in the reference project', (context) => {
+test('the model checker’s copies are compiled, except in the reference tests', (context) => {
   expect(isCompiled(compileCopy(nodeMachines.election))).toBe(usesStepper(context));
 });
 

@@ -42,7 +42,13 @@ test('compiled machines match XState in a small simulation', async () => {
 test.each(listSeeds(1, sized(1, 3)))(
   'compiled machines match XState with five nodes, heavy faults and shared intersections: seed %i',
   async (seed) => {
-    const run = { seed, nodes: 5, durationMs: 60_000, faults: 'heavy', shared: true } as const;
-    expect(await stepsIn(run)).toBeGreaterThan(20_000);
+    const run = {
+      seed,
+      nodes: 5,
+      durationMs: sized(20_000, 60_000),
+      faults: 'heavy',
+      shared: true,
+    } as const;
+    expect(await stepsIn(run)).toBeGreaterThan(sized(6_000, 20_000));
   },
 );
