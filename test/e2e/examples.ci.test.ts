@@ -146,12 +146,11 @@ const others = examples.filter(
 );
 
 beforeAll(() => {
-  const isNeeded = (file: string) => !file.endsWith('.map');
   const samples = ['corridor', 'event-log', 'inputs', 'two-signals'].map(
     (one) => `examples/${one}`,
   );
   for (const part of ['dist', 'package.json', ...samples]) {
-    cpSync(join(ROOT, part), sandbox.path(part), { recursive: true, filter: isNeeded });
+    cpSync(join(ROOT, part), sandbox.path(part), { recursive: true });
   }
   symlinkSync(join(ROOT, 'node_modules'), sandbox.path('node_modules'));
   for (const folder of ['bin', 'tmp', 'districts']) mkdirSync(sandbox.path(folder));
