@@ -13,6 +13,7 @@ import {
 import type { AlarmRow } from '../../protocol/cluster/alarm-summary.ts';
 import type { Fact } from '../../protocol/cluster/event.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
+import { withLabels } from '../../protocol/district/numbers.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
@@ -92,7 +93,7 @@ export class TerminalState {
 
   constructor(district: District) {
     this.district = district;
-    this.#safetyChecker = createSafetyChecker(district.intersections);
+    this.#safetyChecker = createSafetyChecker(withLabels(district));
     this.#waitChecker = createWaitingLimitChecker(district.intersections, { seesFrames: false });
     this.#awaitingGreen = new Map(district.intersections.map((one) => [one.id, one]));
     this.#view = createEmptyView(district.name, extractStreets(district));

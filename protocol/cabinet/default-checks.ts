@@ -1,25 +1,22 @@
 /**
  * The safety checker's rules that hold without being stated in a file: red-amber leads to green, no
- * yellow trap for the default pairs, and clearance between groups that yield to each other. A lamp
+ * yellow trap, and clearance between groups that yield to each other. A lamp
  * driver latches only on what the file states.
- *
- * Only the choice of the default pairs is shared with the controller.
  */
 import type { Intersection } from '../district/district.ts';
-import { acceptedTrapsOf, hasPair, opposingPairsOf } from '../district/signal-rules.ts';
+import { hasPair } from '../district/signal-rules.ts';
 import { GREEN_TOLERANCE_MS, type GroupHistory, TIMESTAMP_TOLERANCE_MS } from './lamp-history.ts';
-import { createTrapChecks, type LampCheck, resolvePairs } from './turn-checks.ts';
+import { createUnstatedTrapChecks } from './trap-checks.ts';
+import { type LampCheck, resolvePairs } from './turn-checks.ts';
 
 export const createDefaultChecks = (
   intersection: Intersection,
   histories: ReadonlyMap<string, GroupHistory>,
 ): LampCheck[] => {
-  const { yields, opposing, stages, adaptiveStages = [], intergreensS, nodes } = intersection;
-  // At a shared intersection, the end of a lease takes precedence over these rules.
-  if (nodes) return [];
-  const accepted = acceptedTrapsOf(intersection);
-  const unstated = opposing ? [] : opposingPairsOf(intersection);
-  const guarded = unstated.filter(([turn, oncoming]) => !hasPair(accepted, turn, oncoming));
+  const { yields, stages, adaptiveStages = [], intergreensS, nodes } = intersection;
+  const trapChecks = createUnstatedTrapChecks(intersection, histories);
+  // At a shared intersection, the end of a lease takes precedence over the other rules.
+  if (nodes) return trapChecks;
   const runsBeside = (first: string, second: string) =>
     [...stages, ...adaptiveStages].some(
       ({ green, permissive }) => green.includes(first) && permissive?.includes(second),
@@ -27,7 +24,7 @@ export const createDefaultChecks = (
   const mutual = yields.filter(([a, b]) => hasPair(yields, b, a) && !runsBeside(a, b));
   return [
     ...[...histories.values()].filter(({ group }) => group.redAmberS).map(createRedAmberCheck),
-    ...createTrapChecks(intersection, guarded, histories),
+    ...trapChecks,
     ...resolvePairs(mutual, histories).map(({ turn, other }) =>
       createClearanceCheck(turn, other, intergreensS?.[turn.group.id]?.[other.group.id]),
     ),

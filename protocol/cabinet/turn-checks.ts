@@ -33,40 +33,43 @@ export const createTurnChecks = (
 };
 
 /** Checks each pair [turn, oncoming], and the circular green of a turn that has a shared face. */
-export const createTrapChecks = (
+const createTrapChecks = (
   intersection: Intersection,
   pairs: readonly (readonly [string, string])[],
   histories: ReadonlyMap<string, GroupHistory>,
 ): LampCheck[] => [
-  ...resolvePairs(pairs, histories).map(({ turn, other }) => createTrapCheck(turn, other)),
+  ...resolvePairs(pairs, histories).map(({ turn, other }) =>
+    createTrapCheck(turn, other, { greens: 'permissive' }),
+  ),
   ...resolvePairs(circularPairsOf(intersection, pairs), histories).map(({ turn, other }) =>
-    createTrapCheck(turn, other, { isCircular: true }),
+    createTrapCheck(turn, other, { greens: 'all' }),
   ),
 ];
 
 /**
- * Detects an oncoming green that continues after the permissive green of a turn has ended. Two
+ * Detects an oncoming green that continues after one of the turn's `greens` has ended. Two
  * greens that end together may be observed a moment apart, so a trap is reported at the first
  * observation that proves it lasted longer than the tolerance.
  */
-const createTrapCheck = (
+export const createTrapCheck = (
   turn: GroupHistory,
   oncoming: GroupHistory,
-  { isCircular = false } = {},
+  { greens }: { readonly greens: 'permissive' | 'protected' | 'all' },
 ): LampCheck => {
-  let wasPermissive = false;
+  let wasPermitted = false;
   let wasOncomingGreen = false;
   let trapSinceMs: number | undefined;
   return (atMs) => {
     const isOncomingGreen = isGreenLamp(oncoming.lamp);
-    if (wasPermissive && turn.lamp === 'amber' && wasOncomingGreen) trapSinceMs = atMs;
-    wasPermissive = isGreenLamp(turn.lamp) && (turn.wasPermissive || isCircular);
+    if (wasPermitted && turn.lamp === 'amber' && wasOncomingGreen) trapSinceMs = atMs;
+    wasPermitted =
+      isGreenLamp(turn.lamp) && greens !== (turn.wasPermissive ? 'protected' : 'permissive');
     wasOncomingGreen = isOncomingGreen;
     const trapMs = atMs - (trapSinceMs ?? atMs);
     const isTrap = trapMs > GREEN_TOLERANCE_MS;
     if (isTrap || !isOncomingGreen) trapSinceMs = undefined;
     return isTrap
-      ? `${oncoming.group.id} was still green ${Math.round(trapMs)} ms after the ${isCircular ? 'circular' : 'permissive'} green of ${turn.group.id} ended (yellow trap)`
+      ? `${oncoming.group.id} was still green ${Math.round(trapMs)} ms after the ${greens === 'permissive' ? greens : 'circular'} green of ${turn.group.id} ended (yellow trap)`
       : undefined;
   };
 };

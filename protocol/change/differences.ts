@@ -8,7 +8,6 @@ import { canonicalJson } from '../digest.ts';
 import type { Group, Intersection } from '../district/district.ts';
 import { greenGroupsOf } from '../district/queries.ts';
 import {
-  acceptedTrapsOf,
   DEFAULT_MAX_WAIT_S,
   DEFAULT_MIN_RED_S,
   DEFAULT_PASSAGE_S,
@@ -254,7 +253,7 @@ const compareIntergreens = (before: Intersection, after: Intersection): Differen
   });
 
 const listGuardedTurns = (intersection: Intersection): GroupPair[] => {
-  const accepted = acceptedTrapsOf(intersection);
+  const accepted = intersection.yellowTraps ?? [];
   return opposingPairsOf(intersection).filter(([a, b]) => !hasPair(accepted, a, b));
 };
 

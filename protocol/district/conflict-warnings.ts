@@ -7,6 +7,7 @@
  * not have room to pass each other, and are not reported.
  */
 import type { DrivingSide, Group, NumberedIntersection } from './district.ts';
+import { DISPLAY_FIELDS, type DisplayField } from './flash-displays.ts';
 import {
   angleDeg,
   clockwiseDeg,
@@ -57,20 +58,45 @@ export const findUnlistedConflicts = (
   return left.length < right.length ? left : right;
 };
 
-/** Warns of a pair in `flashYields` whose through movements cross, so that it is not on one road. */
-export const findFlashYieldWarnings = (intersection: NumberedIntersection): TimingWarning[] => {
-  const { flashYields, drivingSide = 'right' } = intersection;
-  if (!flashYields) return [];
+/** Warns of signal groups that may flash amber together, although their through movements cross. */
+export const findConflictingFlashes = (
+  intersection: NumberedIntersection,
+): (TimingWarning & { readonly pair: GroupPair })[] => {
+  const { groups, flashYields = [], drivingSide = 'right' } = intersection;
+  const ambers = groups.filter((group) => DISPLAY_FIELDS.some((field) => group[field] === 'amber'));
+  if (flashYields.length === 0 && ambers.length < 2) return [];
   const { routes, isEstimated } = recoverGeometry(intersection);
   const throughsOf = (id: string) =>
-    routes.filter(({ group, direction }) => group.id === id && direction === 's');
+    routes.filter(
+      ({ group, direction, entryDeg, exitDeg }) =>
+        group.id === id && (direction ? direction === 's' : angleDeg(entryDeg, exitDeg) === 180),
+    );
   const isCrossing = ([a, b]: [PlacedRoute, PlacedRoute]) =>
     cross(a, b, drivingSide) && !(isEstimated && isDoubtful(a, b, drivingSide));
-  return flashYields.flatMap(([a, b], p): TimingWarning[] => {
-    if (!combine(throughsOf(a), throughsOf(b)).some(isCrossing)) return [];
-    const message = `${a} and ${b} may both flash amber, but their roads cross; remove the pair, and let one road flash red`;
-    return [{ code: 'conflictingFlash', path: ['flashYields', p], message }];
-  });
+  const showsAmber = (group: Group, field: DisplayField) =>
+    (field === 'faultDisplay' ? (group.faultDisplay ?? group.flash) : group[field]) === 'amber';
+  const listed = flashYields.map((pair, p) => ({
+    pair,
+    path: ['flashYields', p],
+    remedy: 'remove the pair, and ',
+  }));
+  const shown = combine(ambers, ambers)
+    .filter(([a, b]) => groups.indexOf(a) < groups.indexOf(b))
+    .filter(([a, b]) => !flashYields.some((pair) => toKey(pair) === toKey([a.id, b.id])))
+    .filter((pair) => DISPLAY_FIELDS.some((field) => pair.every((one) => showsAmber(one, field))))
+    .map(([a, b]) => ({
+      pair: [a.id, b.id] as const,
+      path: ['groups', groups.indexOf(b)],
+      remedy: '',
+    }));
+  return [...listed, ...shown]
+    .filter(({ pair: [a, b] }) => combine(throughsOf(a), throughsOf(b)).some(isCrossing))
+    .map(({ pair, path, remedy }) => ({
+      code: 'conflictingFlash',
+      pair,
+      path,
+      message: `${pair.join(' and ')} may both flash amber, but their roads cross; ${remedy}let one road flash red`,
+    }));
 };
 
 const describeMeetings = (

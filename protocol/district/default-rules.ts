@@ -5,9 +5,10 @@
  */
 import { findLateWalks } from './cycle-greens.ts';
 import type { Intersection } from './district.ts';
-import { isShared } from './queries.ts';
+import { listPermittedTurns } from './permitted-turns.ts';
+import { greenGroupsOf, isShared } from './queries.ts';
 import { sharedFacesOf } from './shared-faces.ts';
-import { acceptedTrapsOf, type GroupPair, opposingPairsOf } from './signal-rules.ts';
+import { type GroupPair, hasPair, opposingPairsOf } from './signal-rules.ts';
 
 /** Returns the pairs [turn, crossing] in which a turn yields to pedestrians. */
 export const listCrossingPairs = ({ groups, yields }: Intersection): GroupPair[] => {
@@ -34,7 +35,7 @@ export const withDefaultRules = (
   const copy = (list: readonly GroupPair[]) => list.map(([a, b]): [string, string] => [a, b]);
   return {
     opposing: copy(opposingPairsOf(intersection)),
-    yellowTraps: copy(acceptedTrapsOf(intersection)),
+    yellowTraps: intersection.yellowTraps ?? [],
     groups: intersection.groups.map((group) =>
       has(pairs, group.id) && !has(late, group.id) ? { leadingIntervalS: 0, ...group } : group,
     ),
@@ -51,21 +52,33 @@ export interface UnenforcedRule {
 
 export const findUnenforcedRules = (intersection: Intersection): UnenforcedRule[] => {
   if (!isShared(intersection)) return [];
-  const { groups, opposing, stages, adaptiveStages = [] } = intersection;
-  const permissive = new Set([...stages, ...adaptiveStages].flatMap((one) => one.permissive ?? []));
-  const traps = (opposing ? [] : opposingPairsOf(intersection)).map(
-    (pair): UnenforcedRule => ({
-      code: 'unstatedOpposing',
-      pair,
-      path: ['yields'],
-      message: `a failing node can end the permissive green of ${pair[0]} while ${pair[1]} stays green (yellow trap); list ${JSON.stringify(pair)} in opposing and give both to one node, or list it also in yellowTraps to accept the trap`,
-    }),
-  );
+  const { groups, nodes = {}, opposing = [], stages, adaptiveStages = [] } = intersection;
+  const all = [...stages, ...adaptiveStages];
+  const permissive = new Set(all.flatMap((one) => one.permissive ?? []));
+  const traps = listPermittedTurns(intersection)
+    .filter(({ turn, oncoming, isCircular }) => {
+      if (hasPair(opposing, turn, oncoming)) return false;
+      if (!isCircular) return permissive.has(turn);
+      const runsBeside = (lit: string[]) => lit.includes(turn) && lit.includes(oncoming);
+      return nodes[turn] !== nodes[oncoming] && all.map(greenGroupsOf).some(runsBeside);
+    })
+    .map(
+      ({ turn, oncoming, isCircular }): UnenforcedRule => ({
+        code: 'unstatedOpposing',
+        pair: [turn, oncoming],
+        path: ['yields'],
+        message: `a failing node can end the permissive green of ${turn} while ${oncoming} stays green (yellow trap); ${
+          isCircular
+            ? 'give both to one node'
+            : `list ${JSON.stringify([turn, oncoming])} in opposing and give both to one node, or list it also in yellowTraps to accept the trap`
+        }`,
+      }),
+    );
   const walks = listCrossingPairs(intersection).flatMap((pair): UnenforcedRule[] => {
     const g = groups.findIndex(({ id }) => id === pair[1]);
     if (groups[g]?.leadingIntervalS !== undefined) return [];
     const message = `a failing node can start the walk of ${pair[1]} after the green of ${pair[0]}; set leadingIntervalS (0 or more) and give both to one node, or accept it with "acceptsLateWalk": true`;
     return [{ code: 'unstatedLeadingInterval', pair, path: ['groups', g], message }];
   });
-  return [...traps, ...walks].filter(({ pair: [turn] }) => permissive.has(turn));
+  return [...traps, ...walks.filter(({ pair: [turn] }) => permissive.has(turn))];
 };

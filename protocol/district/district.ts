@@ -452,7 +452,7 @@ export const intersectionSchema = Type.Object(
       Type.Array(pair('turn', 'oncoming'), {
         maxItems: PAIRS_MAX,
         description:
-          'The pairs of `yields` in which a turn crosses oncoming vehicles, or enters the same street as the oncoming near-side turn. The permissive green of the turn must not end while the oncoming green continues (yellow trap). Default: derived from `yields` and `movements`. Only the controller knows a near-side turn that the field omits.',
+          'The pairs of `yields` in which a turn crosses oncoming vehicles, or enters the same street as the oncoming near-side turn. The permissive green of the turn must not end while the oncoming green continues (yellow trap). Default: derived from `yields` and `movements`. The controller also guards every other pair that `movements` show.',
       }),
     ),
     yellowTraps: Type.Optional(
@@ -694,14 +694,14 @@ export const numberedIntersectionSchema = extendSchema(
     drivingSide: Type.Optional(
       Type.Enum(DRIVING_SIDES, {
         description:
-          'Side of the road on which traffic drives. Used only to find unlisted conflicts. Default: inferred from the lanes and conflicts.',
+          'Side of the road on which traffic drives. Used only to find unlisted conflicts and yellow traps. Default: inferred from the lanes and conflicts.',
       }),
     ),
     yieldsByLaw: Type.Optional(
       Type.Array(pair('turn', 'other'), {
         maxItems: PAIRS_MAX,
         description:
-          'Pairs of signal groups whose movements meet, but in which a turn on a circular green yields by the rules of the road. Nothing is enforced for them, and real lamps may show both green.',
+          'Pairs of signal groups whose movements meet, but in which a turn on a circular green yields by the rules of the road. Real lamps may show both green, and the controller avoids a yellow trap.',
       }),
     ),
     statutoryAmberS: Type.Optional(

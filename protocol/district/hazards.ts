@@ -7,7 +7,7 @@
  * is never applied to the replicated log, whose old entries must keep their effect.
  */
 import type { Problem } from '../assert.ts';
-import { findUnlistedConflicts } from './conflict-warnings.ts';
+import { findConflictingFlashes, findUnlistedConflicts } from './conflict-warnings.ts';
 import { findUnenforcedRules } from './default-rules.ts';
 import type { Intersection, NumberedIntersection } from './district.ts';
 import { restoreLabels } from './numbers.ts';
@@ -23,6 +23,7 @@ export interface Hazard extends Problem {
   readonly code:
     | 'conflict'
     | 'yellowTrap'
+    | 'conflictingFlash'
     | 'shortAmber'
     | 'shortClearance'
     | 'shortGreen'
@@ -44,6 +45,14 @@ export const findHazards = (description: Intersection, district: HazardContext):
     ...findConflicts(intersection),
     ...findYellowTraps(intersection, district.plans ?? []),
     ...findUnacceptedRules(intersection),
+    ...findConflictingFlashes(intersection).map(
+      ({ pair, path, message }): Hazard => ({
+        code: 'conflictingFlash',
+        subject: pair,
+        path,
+        message,
+      }),
+    ),
     ...intersection.groups.flatMap((group, g) => [
       ...(group.kind === 'pedestrian' ? findShortClearance : findShortAmber)(
         intersection,
@@ -64,8 +73,8 @@ export const stopsSignals = ({ code }: Hazard): boolean =>
 /**
  * Returns the hazards for which a driver of real lamps refuses a description.
  *
- * The short times and missing conflicts that these lamps already run only raise an alarm, because
- * flashing signals would be the greater hazard.
+ * The other hazards that these lamps already run only raise an alarm, because flashing signals would
+ * be the greater hazard.
  *
  * @param readInstalled - Returns the description that the lamps ran last. It is called only if that
  * matters, because a driver must also start while its disk does not respond.

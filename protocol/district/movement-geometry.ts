@@ -59,10 +59,6 @@ export const clockwiseDeg = (fromDeg: number, toDeg: number): number => mod(toDe
 export const angleDeg = (aDeg: number, bDeg: number): number =>
   Math.min(clockwiseDeg(aDeg, bDeg), clockwiseDeg(bDeg, aDeg));
 
-/** Returns the stated direction of a route, or else the one that its bearings show. */
-export const directionOf = ({ direction, entryDeg, exitDeg }: PlacedRoute): string | undefined =>
-  direction ?? [...TURN_DEG].find(([, deg]) => deg === clockwiseDeg(entryDeg, exitDeg))?.[0];
-
 const parseArm = (name: string) => {
   const [, junction = '', word = '', suffix = ''] = ARM_NAME.exec(streetOf(name)) ?? [];
   const point = word.toLowerCase().replace(/(north|south|east|west)-?/g, (full) => full.charAt(0));
@@ -74,6 +70,31 @@ export const listRoutes = (groups: readonly Group[]): Route[] =>
   groups.flatMap((group) =>
     (group.movements ?? []).map(({ from, to, direction }) => ({ group, from, to, direction })),
   );
+
+/** Returns the routes of vehicles. One that states no direction gets that of its bearings. */
+export const listDirectedRoutes = ({ groups }: Pick<Intersection, 'groups'>): Route[] =>
+  listRoutes(groups.filter(({ kind }) => kind === 'vehicle')).map((route) => {
+    const [entry, exit] = [parseArm(route.from), parseArm(route.to)];
+    if (route.direction !== undefined || !entry || !exit) return route;
+    const turnDeg = clockwiseDeg(entry.bearingDeg, exit.bearingDeg);
+    const direction = turnDeg === 0 ? 't' : turnDeg === 180 ? 's' : turnDeg < 180 ? 'l' : 'r';
+    return { ...route, direction };
+  });
+
+/** A signal with more approaches than this may join several junctions. */
+const APPROACHES_MAX = 4;
+
+/** Returns a test for whether two routes run at one junction, as far as the streets tell. */
+export const createJunctionTest = (layout: Pick<Intersection, 'groups'>) => {
+  const junctions = findJunctions(listDirectedRoutes(layout));
+  const { routes, isEstimated } = recoverGeometry(layout);
+  const named = new Map(routes.map(({ from, junction }) => [streetOf(from), junction]));
+  return (...pair: [Route, Route]): boolean => {
+    const [a, b] = pair.map(({ from }) => streetOf(from)) as [string, string];
+    if (junctions.size <= APPROACHES_MAX || junctions.get(a) === junctions.get(b)) return true;
+    return !isEstimated && named.has(a) && named.get(a) === named.get(b);
+  };
+};
 
 export const recoverGeometry = ({ groups }: Pick<Intersection, 'groups'>): Geometry =>
   placeGroups(groups);

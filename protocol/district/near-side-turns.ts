@@ -1,34 +1,62 @@
 /**
  * A permissive far-side turn waits for the oncoming near-side turn into the same street, even if the
  * two end in different lanes. That turn is therefore opposing traffic, as the oncoming through
- * movement is. The imports state these pairs, and the controller derives those that a file lacks.
- *
- * Only the controller uses a derived pair. Validation, the lamp driver and the safety checker do
- * not, so they enforce only what the file states.
+ * movement is. The imports state these pairs, so that the lamp driver enforces them too.
  */
 import type { DrivingSide, Group, Intersection, NumberedIntersection } from './district.ts';
 import { inferSide, listRoutes } from './movement-geometry.ts';
 import { greenGroupsOf, streetOf } from './queries.ts';
+import { findThroughGroups } from './shared-faces.ts';
 import { type GroupPair, hasPair, opposingPairsOf } from './signal-rules.ts';
 
 export type TurnLayout = Pick<
   Intersection,
-  'groups' | 'yields' | 'opposing' | 'stages' | 'adaptiveStages'
+  'groups' | 'conflicts' | 'yields' | 'opposing' | 'stages' | 'adaptiveStages'
 > &
   Pick<NumberedIntersection, 'drivingSide'>;
 
 const listTurns = ({ movements = [] }: Group, side: DrivingSide) =>
   movements.filter(({ direction }) => direction?.toLowerCase() === side.charAt(0));
 
-/** `drivingSide` is not part of the description that nodes get, so the opposing turns tell it. */
-export const findDrivingSide = (layout: TurnLayout): DrivingSide => {
-  const { groups, drivingSide } = layout;
-  const turns = groups.filter(({ id }) => opposingPairsOf(layout).some(([turn]) => turn === id));
-  const count = (side: DrivingSide) =>
-    turns.filter((one) => listTurns(one, side).length > 0).length;
-  const balance = count('left') - count('right');
-  if (balance === 0) return drivingSide ?? inferSide(listRoutes(groups)) ?? 'right';
-  return drivingSide ?? (balance > 0 ? 'right' : 'left');
+export const findDrivingSide = (layout: TurnLayout): DrivingSide =>
+  layout.drivingSide ?? inferDrivingSide(layout) ?? 'right';
+
+/**
+ * `drivingSide` is not part of the description that nodes get. The turns that wait for oncoming
+ * traffic tell it, or else the order of the lanes, or else the turns that have a protected green.
+ */
+export const inferDrivingSide = (layout: TurnLayout): DrivingSide | undefined => {
+  const { groups } = layout;
+  const opposing = opposingPairsOf(layout);
+  const tellSide = (turns: readonly Group[]): DrivingSide | undefined => {
+    const count = (side: DrivingSide) =>
+      turns.filter((one) => listTurns(one, side).length > 0).length;
+    const balance = count('left') - count('right');
+    if (balance === 0) return undefined;
+    return balance > 0 ? 'right' : 'left';
+  };
+  return (
+    tellSide(groups.filter(({ id }) => opposing.some(([turn]) => turn === id))) ??
+    inferSide(listRoutes(groups)) ??
+    tellSide(groups.filter((turn) => isProtectedTurn(layout, turn)))
+  );
+};
+
+/** True if a turn conflicts with a through group that runs beside the through group of its approach. */
+const isProtectedTurn = ({ groups, conflicts, stages }: TurnLayout, turn: Group): boolean => {
+  const isThrough = ({ kind, movements = [] }: Group) =>
+    kind === 'vehicle' && movements.some(({ direction }) => direction === 's');
+  const adjacent = findThroughGroups(groups, turn);
+  const lit = stages
+    .map(greenGroupsOf)
+    .filter((ids) => adjacent.some(({ id }) => ids.includes(id)))
+    .flat();
+  return groups.some(
+    (other) =>
+      isThrough(other) &&
+      lit.includes(other.id) &&
+      (hasPair(conflicts, turn.id, other.id) || hasPair(conflicts, other.id, turn.id)),
+  );
 };
 
 /**
@@ -68,26 +96,6 @@ const listMergingTurns = (layout: TurnLayout): GroupPair[] => {
 /** Returns the pairs [turn, oncoming] in which a far-side turn waits for a near-side turn. */
 export const findNearSidePairs = (layout: TurnLayout): GroupPair[] =>
   listMergingTurns(layout).filter(([turn, other]) => waitsFor(layout, turn, other));
-
-/**
- * Returns the pairs [through, oncoming] in which a far-side turn shares the circular green of its
- * through traffic, and gives way by law to a near-side turn that has a signal of its own.
- */
-export const findSharedGreenPairs = (layout: TurnLayout): GroupPair[] => {
-  const { groups, stages, adaptiveStages = [] } = layout;
-  const hasThrough = (id: string) =>
-    groups.some(
-      (one) => one.id === id && one.movements?.some(({ direction }) => direction === 's'),
-    );
-  return listMergingTurns(layout).filter(
-    ([turn, other]) =>
-      hasThrough(turn) &&
-      !hasThrough(other) &&
-      [...stages, ...adaptiveStages].some(
-        ({ green, permissive }) => green.includes(turn) && permissive?.includes(other),
-      ),
-  );
-};
 
 /** Returns the near-side pairs that are missing from the opposing pairs of a file. */
 export const findUnstatedNearSidePairs = (layout: TurnLayout): GroupPair[] => {

@@ -77,6 +77,12 @@ export const restoreLabels = (
   })),
 });
 
+/** Returns the intersections of a district with the labels of its file, such as `drivingSide`. */
+export const withLabels = ({ intersections, numbered }: NumberSource): NumberedIntersection[] => {
+  const configured = new Map(numbered?.intersections.map((one) => [one.id, one]));
+  return intersections.map((one) => restoreLabels(one, configured.get(one.id)));
+};
+
 export const stripPlanLabels = (source: NumberedPlan): ConfiguredPlan => withoutLabels(source);
 
 /**

@@ -27,6 +27,7 @@ export const listReviewPoints = (
   const points: [string, string[]][] = [
     ['unlisted conflict', subjectsOf('conflict').map(formatPair)],
     ['yellow trap', [...yellowTraps, ...subjectsOf('yellowTrap')].map(formatPair)],
+    ['crossing roads flash amber', subjectsOf('conflictingFlash').map(formatPair)],
     ['short amber', subjectsOf('shortAmber').map(formatTime)],
     ['short pedestrian clearance', subjectsOf('shortClearance').map(formatTime)],
     ['short walk or minimum green', subjectsOf('shortGreen').map(formatTime)],

@@ -14,7 +14,6 @@ import { conflictsOf } from './check-intersection.ts';
 import type { Group, Intersection } from './district.ts';
 import { greenGroupsOf, isShared, streetOf } from './queries.ts';
 import {
-  acceptedTrapsOf,
   findCycleGreenTraps,
   type GroupPair,
   hasPair,
@@ -135,7 +134,7 @@ const findSequenceObstacle = (intersection: Intersection, turn: string, through:
     ...timetable,
     greens: { ...timetable.greens, [through]: throughGreens ?? [] },
   };
-  const accepted = acceptedTrapsOf(intersection);
+  const accepted = intersection.yellowTraps ?? [];
   const trapped = opposingPairsOf(intersection).find(([id, oncoming]) => {
     if (id !== turn || hasPair(accepted, id, oncoming)) return false;
     const beside = stages.filter(({ lit }) => lit.includes(oncoming));

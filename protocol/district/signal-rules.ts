@@ -84,8 +84,8 @@ const turnsRightAcross = ({ movements = [] }: Group, other: Group): boolean => {
 
 /**
  * Returns the pairs [turn, oncoming] to which the yellow trap rule applies. If the file does not
- * list them, they are the turns that yield to through vehicles, on either side of the road. The
- * controller adds the pairs of `near-side-turns.ts` that are missing.
+ * list them, they are the turns that yield to through vehicles, on either side of the road. The lamp
+ * driver enforces these, and `permitted-turns.ts` adds those that only the movements show.
  */
 export const opposingPairsOf = ({
   groups,
@@ -146,26 +146,4 @@ export const findCycleGreenTraps = (
       return permissive && !isGreenAt(turn, afterS) && isGreenAt(oncoming, afterS);
     }),
   );
-};
-
-/** Returns the pairs for which the stage order or the green intervals contain a yellow trap. */
-export const findConfiguredTraps = (
-  pairs: readonly GroupPair[],
-  { stages, programs }: Pick<Intersection, 'stages' | 'programs'>,
-): GroupPair[] => {
-  const timetable = programs?.[0]?.timetable;
-  const configured = [
-    ...findStageTraps(pairs, stages),
-    ...(timetable ? findCycleGreenTraps(pairs, timetable) : []),
-  ];
-  return pairs.filter((pair) => configured.includes(pair));
-};
-
-/**
- * Returns the yellow traps that the configured sequence may keep. A file without `opposing` keeps
- * the traps that its stage order and its green intervals already contain.
- */
-export const acceptedTrapsOf = (intersection: Intersection): readonly GroupPair[] => {
-  if (intersection.opposing) return intersection.yellowTraps ?? [];
-  return findConfiguredTraps(opposingPairsOf(intersection), intersection);
 };

@@ -5,7 +5,7 @@
 
 import { formatSeconds } from '../time-span.ts';
 import { findFlashWarnings } from './check-flash.ts';
-import { findConflictWarnings, findFlashYieldWarnings } from './conflict-warnings.ts';
+import { findConflictingFlashes, findConflictWarnings } from './conflict-warnings.ts';
 import type { Group, Intersection, NumberedIntersection } from './district.ts';
 import { hasCoordinatedGroups, type Plan } from './plan.ts';
 import { describeShortWindow, findShortWindows, resolvePlanStages } from './plan-windows.ts';
@@ -64,7 +64,7 @@ export const findTimingWarnings = (
     ...findWaitWarnings(intersection),
     ...findMainStreetWarnings(intersection, plans),
     ...findFlashWarnings(intersection),
-    ...findFlashYieldWarnings(intersection),
+    ...findConflictingFlashes(intersection).map(({ pair: _, ...warning }) => warning),
     ...entries.flatMap(({ planned, path }) => [
       ...findPlanWaitWarnings(intersection, planned, path),
       ...findShortWindows(intersection, planned).map(

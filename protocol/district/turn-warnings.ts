@@ -4,16 +4,10 @@ import { findLateWalks } from './cycle-greens.ts';
 import { findUnenforcedRules, listCrossingPairs } from './default-rules.ts';
 import type { Group, Intersection, Stage } from './district.ts';
 import { findUnstatedNearSidePairs } from './near-side-turns.ts';
+import { isProgramTrap, isStageTrap, listPermittedTurns } from './permitted-turns.ts';
 import { greenGroupsOf } from './queries.ts';
-import { classifyFiveSectionHeads } from './shared-faces.ts';
-import {
-  acceptedTrapsOf,
-  adjacentPairsOf,
-  findCycleGreenTraps,
-  findStageTraps,
-  hasPair,
-  opposingPairsOf,
-} from './signal-rules.ts';
+import { classifyFiveSectionHeads, sharedFacesOf } from './shared-faces.ts';
+import { adjacentPairsOf, hasPair } from './signal-rules.ts';
 import type { TimingWarning } from './timing-warning.ts';
 
 /** A cyclic order of stages, and where the file states it. */
@@ -54,14 +48,18 @@ const findTrapWarnings = (
   orders: readonly StageOrder[],
 ): TimingWarning[] => {
   const timetable = intersection.programs?.[0]?.timetable;
-  const accepted = acceptedTrapsOf(intersection);
-  return opposingPairsOf(intersection).flatMap((pair): TimingWarning[] => {
-    const [turn, oncoming] = pair;
+  const rules = listPermittedTurns(intersection);
+  const faces = sharedFacesOf(intersection);
+  return rules.flatMap((rule): TimingWarning[] => {
+    const { turn, oncoming, isAccepted } = rule;
+    const repeats = (head: string) =>
+      rules.some((one) => one.turn === head && one.oncoming === oncoming);
+    if (faces.some(([head, through]) => through === turn && repeats(head))) return [];
     const source =
-      timetable && findCycleGreenTraps([pair], timetable).length > 0
+      timetable && isProgramTrap(rule, timetable)
         ? { name: 'the program', path: [...TIMETABLE_PATH, 'greens', turn] }
-        : orders.find(({ stages }) => findStageTraps([pair], stages).length > 0);
-    if (hasPair(accepted, turn, oncoming)) {
+        : orders.find(({ stages }) => isStageTrap(rule, stages));
+    if (isAccepted) {
       const { name, path } = source ?? { name: 'the file', path: ['yellowTraps'] };
       const message = `${name} lets the permissive green of ${turn} end while ${oncoming} stays green (yellow trap); end both together, or keep a flashingYellowArrow on`;
       return [{ code: 'yellowTrap', path, message }];

@@ -60,6 +60,8 @@ export const invariants = {
   ...callInvariants,
   'lamps are safe':
     'conflicting signal groups are never lit together, and all minimum times and stated waiting limits are observed',
+  'lamp commands are obeyed':
+    'a lamp driver refuses or alters no sequence, unless a fault has delayed its node',
   'nodes do not fail': 'no actor of a node throws an exception',
   'nodes come to rest': 'a node never enters a busy loop of timers',
   'it settles':

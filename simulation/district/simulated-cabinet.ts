@@ -7,17 +7,20 @@ import { createDriver, type Driver } from '../../cabinet/driver.ts';
 import { CabinetInputs } from '../../cabinet/inputs.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
 import { DRIVER_FEATURES } from '../../protocol/cabinet/driver-features.ts';
-import type { Lamp, Lamps } from '../../protocol/cabinet/lamp.ts';
+import { isGreen, type Lamp, type Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { LampsInput } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import { parseRefusalCode } from '../../protocol/cabinet/latch-refusal.ts';
 import { isNewerSequence, type LastSequence } from '../../protocol/cluster/incarnation.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
+import { LampCommandChecker } from '../checks/lamp-command-checker.ts';
 import type { HostClock } from './simulated-host.ts';
 
 /** Latency between two processes on the same host. */
 const LATENCY_MS = 0.2;
 /** The time that the driver needs to accept a node's connection and synchronise clocks with it. */
 const HANDSHAKE_MS = 5;
+/** The time by which a lamp change may miss its sequence, because a node corrects its clock. */
+const TOLERANCE_MS = 300;
 
 /**
  * The cause of a lamp change outside normal operation: the hardware watchdog or an operator
@@ -37,6 +40,8 @@ export interface CabinetOptions {
   readonly clock: HostClock;
   readonly onLampsChanged: (lamps: Lamps, by: LampChangeCause) => void;
   readonly report: (message: string) => void;
+  /** Called if the driver refuses or alters a sequence that no fault has delayed. */
+  readonly onDisobeyed: (message: string) => void;
 }
 
 const UNLIT: ReadonlySet<Lamp> = new Set(['red', 'dark', 'flashingRed']);
@@ -53,6 +58,14 @@ export class Cabinet {
   readonly #intersection: string;
   readonly #inputs: CabinetInputs;
   readonly #onLampsChanged: CabinetOptions['onLampsChanged'];
+  readonly #onDisobeyed: CabinetOptions['onDisobeyed'];
+  readonly #commands = new LampCommandChecker();
+  /**
+   * A late command, a suspension or a restart leaves the node with an outdated view of the lamps. It has
+   * caught up once the driver has accepted a sequence, and has then started a green.
+   */
+  #view: 'current' | 'outdated' | 'accepted' = 'current';
+  #shown: Lamps = {};
   #isHardwareFlashing = false;
   /**
    * True while the lamp driver is resuming after a host suspension. During this time the driver may
@@ -61,7 +74,8 @@ export class Cabinet {
   #isResuming = false;
   readonly #connections = new Set<Connection>();
 
-  constructor({ intersection, clock, onLampsChanged, report }: CabinetOptions) {
+  constructor({ intersection, clock, onLampsChanged, report, onDisobeyed }: CabinetOptions) {
+    this.#onDisobeyed = onDisobeyed;
     this.#clock = clock;
     this.#intersection = intersection.id;
     this.#inputs = new CabinetInputs({
@@ -77,7 +91,8 @@ export class Cabinet {
       intersection,
       clock,
       latch: memoryLatch(),
-      show: (lamps, _, byOrder, byFallback) => {
+      show: (lamps, nowMs, byOrder, byFallback) => {
+        this.#checkLamps(lamps, nowMs, byFallback);
         this.#applyUnlessFlashing(lamps, { byOrder, byFallback });
         for (const connection of this.#connections)
           this.#send(connection, () => connection.handlers.shown(lamps));
@@ -135,12 +150,15 @@ export class Cabinet {
           counter += 1;
           const handover = { ...(bridge && { bridge }), ...(resumes && { resumes }) };
           const sequence = { incarnation, counter, notAfterMs, timelines, ...handover };
-          sendCommand(() => this.#driver.accept(sequence), ticket);
+          sendCommand(() => this.#accept(node, sequence), ticket);
         },
         flash: ({ lamps, untilMs, ticket }) => {
           counter += 1;
           const order = { incarnation, counter, lamps, untilMs };
-          sendCommand(() => this.#driver.flash(node, order), ticket);
+          sendCommand(() => {
+            this.#commands.release();
+            return this.#driver.flash(node, order);
+          }, ticket);
         },
         setFallback: (cycle) => {
           counter += 1;
@@ -168,6 +186,31 @@ export class Cabinet {
       };
     };
 
+  #accept(node: string, sequence: Parameters<Driver['accept']>[0]): { refused?: string } {
+    const nowMs = this.#clock.now();
+    const { incarnation = sequence.incarnation } = this.#driver.lastAcceptedFrom(node) ?? {};
+    if (nowMs > sequence.notAfterMs || incarnation !== sequence.incarnation)
+      this.#view = 'outdated';
+    const answer = this.#commands.offer(sequence.timelines, nowMs, () =>
+      this.#driver.accept(sequence),
+    );
+    if (answer.refused === undefined) {
+      if (this.#view === 'outdated') this.#view = 'accepted';
+    } else if (this.#view === 'current') this.#onDisobeyed(`refused: ${answer.refused}`);
+    return answer;
+  }
+
+  #checkLamps(lamps: Lamps, nowMs: number, byFallback = false): void {
+    if (byFallback) this.#commands.release();
+    const altered = this.#commands.check(lamps, nowMs, TOLERANCE_MS);
+    if (altered && this.#view === 'current') this.#onDisobeyed(altered);
+    const hasStarted = Object.keys(lamps).some(
+      (id) => isGreen(lamps[id]) && !isGreen(this.#shown[id]),
+    );
+    if (hasStarted && !altered && this.#view === 'accepted') this.#view = 'current';
+    this.#shown = lamps;
+  }
+
   /** Returns the last command that the driver accepted from a node. */
   lastWordOf(node: string): LastSequence | undefined {
     return this.#driver.lastAcceptedFrom(node);
@@ -190,6 +233,8 @@ export class Cabinet {
    */
   wake(byMs: number): void {
     this.#isResuming = true;
+    this.#view = 'outdated';
+    this.#commands.release();
     this.#driver.handleSuspension(byMs);
     this.#isResuming = false;
   }

@@ -97,12 +97,13 @@ class IntersectionLamps {
   }
 
   createCabinet(node: string, clock: HostClock): Cabinet {
-    const { journal, wall } = this.#options;
+    const { journal, wall, invariants } = this.#options;
     return new Cabinet({
       intersection: this.#intersection,
       clock,
       onLampsChanged: (lamps, by) => this.#onLampsChanged(node, lamps, by),
       report: (message) => journal?.({ t: wall(), node, kind: 'error', message }),
+      onDisobeyed: (message) => invariants.violate('lamp commands are obeyed', node, message),
     });
   }
 

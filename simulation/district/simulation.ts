@@ -13,6 +13,7 @@ import { assert } from '../../protocol/assert.ts';
 import type { LampObservation } from '../../protocol/cabinet/lamp-safety-checker.ts';
 import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
 import type { MessageAuthenticator } from '../../protocol/cluster/message-authentication.ts';
+import { withLabels } from '../../protocol/district/numbers.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
@@ -169,7 +170,7 @@ export class Simulation {
       faults: network,
       isUnicast: rest.seedPeers === true,
     });
-    this.invariants = new Invariants(this.district.intersections, this.now);
+    this.invariants = new Invariants(withLabels(this.district), this.now);
     this.#layout = {
       seed,
       virtual: this.#clock,

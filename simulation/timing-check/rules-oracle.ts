@@ -5,12 +5,7 @@
  */
 import { isGreen, isOutOfService, type Lamp, type Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Group, Intersection } from '../../protocol/district/district.ts';
-import {
-  acceptedTrapsOf,
-  adjacentPairsOf,
-  hasPair,
-  opposingPairsOf,
-} from '../../protocol/district/signal-rules.ts';
+import { adjacentPairsOf, hasPair, opposingPairsOf } from '../../protocol/district/signal-rules.ts';
 
 export interface LampChange {
   readonly atMs: number;
@@ -239,7 +234,7 @@ const checkFlashingAmber = (
 
 const checkYellowTraps = (observation: Observation): string[] => {
   const { intersection, greensOf, toleranceMs, allowsAcceptedTraps } = observation;
-  const accepted = allowsAcceptedTraps ? acceptedTrapsOf(intersection) : [];
+  const accepted = allowsAcceptedTraps ? (intersection.yellowTraps ?? []) : [];
   return opposingPairsOf(intersection)
     .filter(([turn, oncoming]) => !hasPair(accepted, turn, oncoming))
     .flatMap(([turn, oncoming]) =>

@@ -19,6 +19,7 @@ import type { Intersection, Link } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import { lan } from '../../protocol/district/timing.ts';
 import { compileCopy } from '../../xstate-tools/compiler/compiled-copies.ts';
+import { LampCommandChecker } from '../checks/lamp-command-checker.ts';
 import { VirtualClock } from '../district/virtual-clock.ts';
 import { formatTime, type LampChange } from './rules-oracle.ts';
 
@@ -31,6 +32,10 @@ const [arrivals, fallback, phases] = [
   compileCopy(fallbackMachine),
   compileCopy(phasesMachine),
 ];
+
+const ROUNDING_MS = 50;
+/** The number of late timers whose delays can add up in one lamp change. */
+const LATE_TIMERS_MAX = 10;
 
 interface NodeOptions {
   /** The plan in the node's store. */
@@ -46,8 +51,9 @@ export class TestBench {
   readonly clock = new VirtualClock();
   readonly driver: Driver;
   readonly checker;
+  readonly commands = new LampCommandChecker();
   readonly changes: LampChange[] = [];
-  /** Refusals and reports of the driver, and exceptions of the machines. */
+  /** Refusals, alterations and reports of the driver, and exceptions of the machines. */
   readonly faults: string[] = [];
   /** The reason for every sequence that the driver refused, including the expected ones. */
   readonly refusals: string[] = [];
@@ -58,6 +64,8 @@ export class TestBench {
   readonly #intersection: Intersection;
   readonly #lateMs: () => number;
   readonly #timers = new Map<string, ReturnType<VirtualClock['setTimeout']>>();
+  /** The delay of the latest timer so far. */
+  #lateMsMax = 0;
   #actors: AnyActor[] = [];
   /** The callbacks that wait while the node hangs. */
   #stalled: (() => void)[] | undefined;
@@ -71,17 +79,28 @@ export class TestBench {
   constructor(intersection: Intersection, lateMs: () => number = () => 0) {
     const { clock } = this;
     this.#intersection = intersection;
-    this.#lateMs = lateMs;
+    this.#lateMs = () => {
+      const ms = lateMs();
+      this.#lateMsMax = Math.max(this.#lateMsMax, ms);
+      return ms;
+    };
     this.checker = createSafetyChecker([intersection]);
     this.driver = createDriver({
       intersection,
       clock: {
         now: clock.now,
-        setTimeout: (fire, ms) => clock.setTimeout(fire, ms + lateMs()),
+        setTimeout: (fire, ms) => clock.setTimeout(fire, ms + this.#lateMs()),
         clearTimeout: clock.clearTimeout,
       },
       latch: memoryLatch(),
-      show: (lamps, t, byOrder) => {
+      show: (lamps, t, byOrder, byFallback) => {
+        if (byFallback) this.commands.release();
+        const altered = this.commands.check(
+          lamps,
+          t,
+          ROUNDING_MS + LATE_TIMERS_MAX * this.#lateMsMax,
+        );
+        if (altered) this.#addFault(altered);
         this.checker.see({ t, intersection: intersection.id, lamps, byOrder });
         this.changes.push({ atMs: t, lamps });
         if (this.#isConnected) this.send({ type: 'lamps.shown', lamps });
@@ -201,9 +220,12 @@ export class TestBench {
     this.#counter += 1;
     const token = { incarnation: this.#incarnation, counter: this.#counter };
     const wasAllRed = this.#isAllRed();
+    if (flash) this.commands.release();
     const { refused } = flash
       ? this.driver.flash('n1', { ...token, ...flash })
-      : this.driver.accept({ ...token, ...sequence });
+      : this.commands.offer(sequence.timelines, this.clock.now(), () =>
+          this.driver.accept({ ...token, ...sequence }),
+        );
     if (sequence.resumes) this.#isOutdated = false;
     if (refused === undefined) return;
     this.refusals.push(refused);

@@ -14,6 +14,7 @@ import type { SumoScenario } from '../../formats/sumo/scenario.ts';
 import type { SumoWarning } from '../../formats/sumo/warnings.ts';
 import { isLit, type Lamps } from '../../protocol/cabinet/lamp.ts';
 import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
+import { withLabels } from '../../protocol/district/numbers.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { RetimingExclusion } from '../../protocol/retiming-exclusion.ts';
@@ -190,7 +191,7 @@ const driveInDirectory = async (
     measuredFromS: options.measuredFromS,
     discardsOutputs: options.discardsOutputs,
   });
-  const safetyChecker = createSafetyChecker(district.intersections);
+  const safetyChecker = createSafetyChecker(withLabels(district));
   const lamps = new Map<string, Lamps>();
   const faultEffects = new FaultEffects();
   const planning = new PlannerTimer(() => performance.now());

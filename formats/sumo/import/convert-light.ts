@@ -229,7 +229,10 @@ export const listAdaptiveStages = (
     phases,
     description,
   }: Pick<ConvertedLight, 'light' | 'groups' | 'phases'> & {
-    readonly description: Pick<Intersection, 'groups' | 'yields' | 'opposing' | 'stages'>;
+    readonly description: Pick<
+      Intersection,
+      'groups' | 'conflicts' | 'yields' | 'opposing' | 'stages'
+    >;
   },
   edges: SumoNetwork['edges'],
   { dropped = [], ...options }: TimingOverrides & { readonly dropped?: readonly Pair[] },

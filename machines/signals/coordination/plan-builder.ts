@@ -14,10 +14,10 @@ import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
 import { checkPlan } from '../../../protocol/district/check-intersection.ts';
 import type { Intersection, Stage } from '../../../protocol/district/district.ts';
+import { isStageTrap, listPermittedTurns } from '../../../protocol/district/permitted-turns.ts';
 import type { IntersectionPlan, Plan } from '../../../protocol/district/plan.ts';
 import { resolvePlanStages } from '../../../protocol/district/plan-windows.ts';
 import { greenGroupsOf } from '../../../protocol/district/queries.ts';
-import { findStageTraps, opposingPairsOf } from '../../../protocol/district/signal-rules.ts';
 import type { Flows } from '../intersection-model/lane-groups.ts';
 import { ALL_RED } from '../intersection-model/transition.ts';
 import { PLAN_CYCLE_S } from '../signal-control/plans/existing-timing.ts';
@@ -265,6 +265,7 @@ export const selectNeededStages = (intersection: Intersection, flows: Flows): St
           : green.includes(group) || permissive.includes(group),
       ),
     );
+  const turns = listPermittedTurns(intersection);
   let stages = stagesOf(intersection);
   let saturation = computeSaturation(intersection, stages, flows);
   for (const stage of stages) {
@@ -272,8 +273,7 @@ export const selectNeededStages = (intersection: Intersection, flows: Flows): St
     if (others.length === 0 || !isServed(stage, others)) continue;
     const index = stages.indexOf(stage);
     const neighbours = [others.at(index - 1) ?? stage, others[index % others.length] ?? stage];
-    if (findStageTraps(opposingPairsOf(intersection), [...neighbours, ALL_RED]).length > 0)
-      continue;
+    if (turns.some((turn) => isStageTrap(turn, [...neighbours, ALL_RED]))) continue;
     const saturationWithout = computeSaturation(intersection, others, flows);
     if (saturationWithout > saturation) continue;
     [stages, saturation] = [others, saturationWithout];

@@ -6,36 +6,27 @@
  *   Vehicles that entered on the protected green may still be in the intersection. A green arrow is
  *   interrupted even without such a movement, because a yellow arrow must follow it (MUTCD 4F.17).
  * - It is a turn that yields to a crossing whose walk starts. Walk never starts later than the turn.
- * - It is the oncoming traffic of a permissive turn that ends. Otherwise the turning driver, who
+ * - It is the oncoming traffic of a permitted turn that ends. Otherwise the turning driver, who
  *   sees amber, would assume that oncoming traffic stops too (yellow trap). A flashing yellow arrow
- *   stays on instead, if the new stage allows it. A through green that a five-section head repeats
- *   counts as such a turn.
+ *   stays on instead, if the new stage allows it.
  * - It is a permissive turn whose adjacent through signal turns red, and it has no flashing yellow
  *   arrow.
  */
 import type { Intersection, Stage } from '../../../protocol/district/district.ts';
 import { findGroupsLosingProtection, greenGroupsOf } from '../../../protocol/district/queries.ts';
-import { hasPair } from '../../../protocol/district/signal-rules.ts';
 import { type GreenTimes, hasGreenAfter, lampIn, openGreenOf } from './green-times.ts';
-import { type TimingTable, timingTableOf } from './timing-table.ts';
+import {
+  listOncomingGroups,
+  type TimingTable,
+  type TrapOptions,
+  timingTableOf,
+} from './timing-table.ts';
 
-export interface EndingOptions {
+export interface EndingOptions extends TrapOptions {
   readonly atMs: number;
-  /** True if the change follows the configured sequence, which keeps its accepted yellow traps. */
-  readonly keepsAcceptedTraps?: boolean;
   /** Wanted greens that must be interrupted in any case. */
   readonly interrupted?: readonly string[];
 }
-
-/** Returns the pairs [turn, oncoming] that a stage change must not trap. */
-export const guardedPairsOf = (
-  { opposing, acceptedTraps }: TimingTable,
-  { keepsAcceptedTraps }: EndingOptions,
-) => (keepsAcceptedTraps ? opposing.filter((pair) => !acceptedTraps.includes(pair)) : opposing);
-
-/** The same for the circular greens of five-section heads, as pairs [through, oncoming]. */
-export const guardedCircularOf = (table: TimingTable, { keepsAcceptedTraps }: EndingOptions) =>
-  keepsAcceptedTraps ? table.unacceptedCircular : table.circular;
 
 /** Returns the signal groups whose open green ends in a change to `wanted`. */
 export const findEndingGroups = (
@@ -76,18 +67,13 @@ export const findEndingGroups = (
     greenGroupsOf(wanted).every((other) =>
       table.conflicts.allows(id, true, other, !wanted.green.includes(other)),
     );
-  const pairs = guardedPairsOf(table, options);
+  const oncomingOf = (id: string) => listOncomingGroups(table, id, openGreenOf(times, id), options);
   const held: string[] = [];
   // Iterating a set also visits the members that the loop adds.
   for (const id of ending) {
-    const trapping = lit.filter(
-      (other) => isPermissive(id) && !ending.has(other) && hasPair(pairs, id, other),
-    );
-    if (trapping.length > 0 && canStayFlashing(id)) held.push(id);
+    const trapping = oncomingOf(id).filter((other) => lit.includes(other) && !ending.has(other));
+    if (trapping.length > 0 && isPermissive(id) && canStayFlashing(id)) held.push(id);
     else for (const other of trapping) ending.add(other);
-    for (const [through, oncoming] of guardedCircularOf(table, options)) {
-      if (through === id && lit.includes(oncoming)) ending.add(oncoming);
-    }
     for (const [turn, through] of table.adjacent) {
       if (through === id && isPermissive(turn) && outlastsThrough(table, wanted, [turn, through]))
         ending.add(turn);
@@ -95,7 +81,7 @@ export const findEndingGroups = (
   }
   // An arrow stays on only if no other turn, for which it is the oncoming traffic, ends.
   const isTrapping = (id: string) =>
-    pairs.some(([turn, other]) => other === id && ending.has(turn) && !held.includes(turn));
+    [...ending].some((turn) => !held.includes(turn) && oncomingOf(turn).includes(id));
   for (const id of held.filter((one) => !isTrapping(one))) ending.delete(id);
   return ending;
 };
@@ -105,7 +91,7 @@ export const findEndingGroups = (
  * although the new stage does not ask for that.
  */
 const outlastsThrough = (
-  { groups, opposing }: TimingTable,
+  { groups, permitted }: TimingTable,
   wanted: Stage,
   [turn, through]: readonly [string, string],
 ): boolean => {
@@ -113,9 +99,8 @@ const outlastsThrough = (
   const amberMs = groups.get(through)?.amberMs ?? 0;
   return (
     lampIn(wanted, turn) === 'green' &&
-    opposing.some(
-      ([id, oncoming]) =>
-        id === turn && (groups.get(oncoming)?.intergreensMs.get(turn) ?? 0) > amberMs,
+    (permitted.get(turn) ?? []).some(
+      ({ oncoming }) => (groups.get(oncoming)?.intergreensMs.get(turn) ?? 0) > amberMs,
     )
   );
 };

@@ -6,7 +6,7 @@
 
 import type { Intersection, Stage } from '../../../protocol/district/district.ts';
 import type { Termination } from '../../../protocol/green-reasons.ts';
-import { timingTableOf } from './timing-table.ts';
+import { listOncomingGroups, timingTableOf } from './timing-table.ts';
 
 export type GreenLamp = 'green' | 'greenPermissive';
 
@@ -117,7 +117,8 @@ export const cancelChangesAfter = (
   times: GreenTimes,
   atMs: number,
 ): GreenTimes => {
-  const { groups, opposing, circular, adjacent } = timingTableOf(intersection);
+  const table = timingTableOf(intersection);
+  const { groups, adjacent } = table;
   const started = mapGreenTimes(times, (greens, id) =>
     greens.filter((_, k) => noticeMs(greens, k, groups.get(id)?.redAmberMs ?? 0) < atMs),
   );
@@ -130,8 +131,8 @@ export const cancelChangesAfter = (
   );
   // Iterating a set also visits the members that the loop adds.
   for (const id of kept) {
-    for (const [turn, oncoming] of circular.length > 0 ? [...opposing, ...circular] : opposing) {
-      if (turn === id && endOf(turn) >= atMs && endOf(oncoming) <= endOf(turn)) kept.add(oncoming);
+    for (const oncoming of listOncomingGroups(table, id, lastGreenOf(started, id))) {
+      if (endOf(id) >= atMs && endOf(oncoming) <= endOf(id)) kept.add(oncoming);
     }
     const redMs = endOf(id) + (groups.get(id)?.amberMs ?? 0);
     for (const [turn, through] of adjacent) {

@@ -16,7 +16,6 @@ import {
   lampIn,
   lastGreenOf,
   mapGreenTimes,
-  openGreenOf,
   withLast,
 } from './green-times.ts';
 import { buildTimelines } from './timelines.ts';
@@ -209,20 +208,9 @@ export const lastAmberEndMs = (intersection: Intersection, { times }: Green): nu
     ),
   );
 
-/**
- * Returns the times with which a sequence ends if no further one follows. A step of a program can end
- * before a minimum green does. All vehicles then keep their green for as long, because the one that
- * ended first could trap a turn that shares its circular green.
- */
-export const endAllGreens = (intersection: Intersection, green: Green): GreenTimes => {
-  const { times, untilMs, step } = green;
-  const minimumEndsMs = intersection.groups.flatMap(({ id, kind, minGreenS }) => {
-    const open = step !== undefined && kind !== 'pedestrian' && openGreenOf(times, id);
-    return open ? open.sinceMs + minGreenS * 1000 : [];
-  });
-  const atMs = Math.max(untilMs, ...minimumEndsMs);
-  return transition(intersection, times, ALL_RED, { atMs }).times;
-};
+/** Returns the times with which a sequence ends if no further one follows. */
+export const endAllGreens = (intersection: Intersection, { times, untilMs }: Green): GreenTimes =>
+  transition(intersection, times, ALL_RED, { atMs: untilMs }).times;
 
 /**
  * Builds a lamp sequence that completes the current green (if any), shows the next green, and ends

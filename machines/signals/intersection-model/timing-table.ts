@@ -5,20 +5,15 @@
 import { conflictsOf } from '../../../protocol/district/check-intersection.ts';
 import type { Group, Intersection } from '../../../protocol/district/district.ts';
 import {
-  findSharedGreenPairs,
-  findUnstatedNearSidePairs,
-} from '../../../protocol/district/near-side-turns.ts';
+  listPermittedTurns,
+  type PermittedTurn,
+} from '../../../protocol/district/permitted-turns.ts';
 import { greenGroupsOf } from '../../../protocol/district/queries.ts';
-import { circularPairsOf } from '../../../protocol/district/shared-faces.ts';
 import {
-  acceptedTrapsOf,
   adjacentPairsOf,
   DEFAULT_MIN_RED_S,
-  findConfiguredTraps,
   type GroupPair,
-  hasPair,
   intergreenS,
-  opposingPairsOf,
 } from '../../../protocol/district/signal-rules.ts';
 import { memoise } from '../../../protocol/memoise.ts';
 
@@ -49,14 +44,8 @@ export const timingAfter = (timing: GroupTiming, green?: { readonly lamp: string
 export interface TimingTable {
   readonly groups: ReadonlyMap<string, GroupTiming>;
   readonly conflicts: ReturnType<typeof conflictsOf>;
-  /** Pairs [turn, oncoming] to which the yellow trap rule applies. */
-  readonly opposing: readonly GroupPair[];
-  /** The pairs of `opposing` that may be trapped in the configured sequence. */
-  readonly acceptedTraps: readonly GroupPair[];
-  /** Pairs [through, oncoming]: a turn shares the through green, or a five-section head repeats it. */
-  readonly circular: readonly GroupPair[];
-  /** The pairs of `circular` that may not be trapped even in the configured sequence. */
-  readonly unacceptedCircular: readonly GroupPair[];
+  /** The yellow trap rules of each signal group that has any. */
+  readonly permitted: ReadonlyMap<string, readonly PermittedTurn[]>;
   /** Pairs [turn, through] in which the turn's permissive green needs the through green. */
   readonly adjacent: readonly GroupPair[];
   /** Pairs [turn, crossing] in which the turn yields to pedestrians. */
@@ -100,28 +89,31 @@ export const timingTableOf = memoise((intersection: Intersection): TimingTable =
     return { ...buildTiming(group), permissive, longestMs: permissive.longestMs };
   });
   const crossings = new Set(timings.filter(({ isCrossing }) => isCrossing).map(({ id }) => id));
-  // A pair that the file lacks keeps only a trap of the description's own sequence, which real
-  // lamps refuse. A plan can come from anywhere, so it never adds one.
-  const derived = findUnstatedNearSidePairs(intersection);
-  const opposing = [...opposingPairsOf(intersection), ...derived];
-  const accepted = [
-    ...acceptedTrapsOf(intersection),
-    ...findConfiguredTraps(derived, intersection),
-  ];
   return {
     groups: new Map(timings.map((timing) => [timing.id, timing])),
     conflicts,
-    opposing,
-    acceptedTraps: opposing.filter(([turn, oncoming]) => hasPair(accepted, turn, oncoming)),
-    circular: [...circularPairsOf(intersection, opposing), ...findSharedGreenPairs(intersection)],
-    unacceptedCircular: circularPairsOf(
-      intersection,
-      opposing.filter(([turn, oncoming]) => !hasPair(accepted, turn, oncoming)),
-    ),
+    permitted: Map.groupBy(listPermittedTurns(intersection), ({ turn }) => turn),
     adjacent: adjacentPairsOf(intersection),
     crossings: yields.filter(([turn, other]) => crossings.has(other) && !crossings.has(turn)),
   };
 });
+
+export interface TrapOptions {
+  /** True if the change follows the configured sequence, which keeps its accepted yellow traps. */
+  readonly keepsAcceptedTraps?: boolean;
+}
+
+/** Returns the signal groups whose green must not outlast a green of `turn` (yellow trap). */
+export const listOncomingGroups = (
+  { permitted }: TimingTable,
+  turn: string,
+  green: { readonly lamp: string } | undefined,
+  { keepsAcceptedTraps }: TrapOptions = {},
+): string[] =>
+  (permitted.get(turn) ?? [])
+    .filter(({ isCircular }) => green && (isCircular || green.lamp === 'greenPermissive'))
+    .filter(({ isAccepted }) => !(isAccepted && keepsAcceptedTraps))
+    .map(({ oncoming }) => oncoming);
 
 const toMs = (seconds: number): number => Math.round(seconds * 1000);
 

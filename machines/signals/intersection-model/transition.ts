@@ -6,7 +6,8 @@
  *     start[h] ≥ end[g] + intergreen[g][h]   for the last green of every conflicting group g
  *     start[g] ≥ end[g] + amber[g] + minRed[g] + redAmber[g]
  *     start[turn] ≥ start[crossing] + leadingInterval[crossing]
- *     end[turn]   ≥ end[oncoming]            for a permissive turn (no yellow trap)
+ *     end[turn]   ≥ end[oncoming]            for a permitted turn (no yellow trap)
+ *     start[oncoming] ≥ end[turn] + amber    once the end of that turn is scheduled
  *     end[turn]   ≤ end[through] + amber     for a permissive turn without a flashing yellow arrow
  *     start[arrow] ≥ start[parent], end[arrow] ≤ end[parent]   for the overlaps of a plan
  *
@@ -18,13 +19,8 @@
  */
 import type { Intersection, Stage } from '../../../protocol/district/district.ts';
 import type { Overlap } from '../../../protocol/district/overlaps.ts';
-import { hasPair, statedIntergreenS } from '../../../protocol/district/signal-rules.ts';
-import {
-  type EndingOptions,
-  findEndingGroups,
-  guardedCircularOf,
-  guardedPairsOf,
-} from './ending-groups.ts';
+import { statedIntergreenS } from '../../../protocol/district/signal-rules.ts';
+import { type EndingOptions, findEndingGroups } from './ending-groups.ts';
 import {
   type GreenLamp,
   type GreenTime,
@@ -36,7 +32,13 @@ import {
   openGreenOf,
   withLast,
 } from './green-times.ts';
-import { type GroupTiming, type TimingTable, timingAfter, timingTableOf } from './timing-table.ts';
+import {
+  type GroupTiming,
+  listOncomingGroups,
+  type TimingTable,
+  timingAfter,
+  timingTableOf,
+} from './timing-table.ts';
 
 export interface TransitionOptions extends EndingOptions {
   /** No lamp changes before this time. */
@@ -182,14 +184,13 @@ interface EndOrder {
 }
 
 /**
- * A permissive turn ends after its oncoming green, and before its through signal turns red. An
+ * A permitted turn ends after its oncoming green, and a permissive one before its through signal turns red. An
  * overlap's arrow ends no later than its parent.
  */
 const findEndOrders = (change: Change): EndOrder[] => [
-  ...findEndingTurns(change).map(([second, first]) => ({ first, second, slackMs: 0 })),
-  ...guardedCircularOf(change.table, change)
-    .filter(([through]) => change.ending.has(through))
-    .map(([second, first]) => ({ first, second, slackMs: 0 })),
+  ...[...change.ending].flatMap((second) =>
+    listOncoming(change, second).map((first) => ({ first, second, slackMs: 0 })),
+  ),
   ...change.table.adjacent
     .filter(([turn, through]) => isEndingPermissive(change, turn) && change.ending.has(through))
     .map(([first, second]) => {
@@ -208,9 +209,9 @@ const isEndingProtected = ({ ending, times }: Change, id: string): boolean =>
 const isEndingPermissive = ({ ending, times }: Change, id: string): boolean =>
   ending.has(id) && openGreenOf(times, id)?.lamp === 'greenPermissive';
 
-/** Returns the pairs [turn, oncoming] in which a permissive green of the turn ends. */
-const findEndingTurns = (change: Change) =>
-  guardedPairsOf(change.table, change).filter(([turn]) => isEndingPermissive(change, turn));
+/** Returns the signal groups whose green must not outlast the open green of `turn`. */
+const listOncoming = (change: Change, turn: string): string[] =>
+  listOncomingGroups(change.table, turn, openGreenOf(change.times, turn), change);
 
 /** Sets a group's time to at least `atMs`. Returns true if the time changed. */
 const raise = (instants: Instants, id: string, atMs: number): boolean => {
@@ -267,12 +268,11 @@ const gapMs = (
   const ending = timingAfter(change.table.groups.get(id) as GroupTiming, green);
   if (id === starting.id) return ending.restartMs;
   const waitMs = ending.intergreensMs.get(starting.id);
-  return waitMs ?? (isEndingCircular(change, id, starting.id) ? ending.amberMs : undefined);
+  if (waitMs !== undefined) return waitMs;
+  // Oncoming traffic that started before the turn is red would trap it.
+  const isOncoming = listOncomingGroups(change.table, id, green, change).includes(starting.id);
+  return isOncoming ? ending.amberMs : undefined;
 };
-
-/** True if `oncoming` would trap a turn by starting before the circular green of `id` is red. */
-const isEndingCircular = (change: Change, id: string, oncoming: string): boolean =>
-  change.ending.has(id) && hasPair(guardedCircularOf(change.table, change), id, oncoming);
 
 /** The end of a green, or its change to the other type of green. */
 interface RecentEnd {
@@ -421,10 +421,10 @@ const computeLatestEnds = (
     return isLate;
   });
   // A permissive turn and its oncoming traffic end together.
-  const pairs = findEndingTurns(change).filter(([, oncoming]) => ends.has(oncoming));
-  for (const turn of new Set(pairs.map(([id]) => id))) {
-    const oncomingMs = pairs.flatMap(([id, other]) => (id === turn ? (ends.get(other) ?? []) : []));
-    ends.set(turn, Math.max(earliestEnds.get(turn) as number, ...oncomingMs));
+  for (const turn of [...change.ending].filter((id) => isEndingPermissive(change, id))) {
+    const oncomingMs = listOncoming(change, turn).flatMap((id) => ends.get(id) ?? []);
+    if (oncomingMs.length > 0)
+      ends.set(turn, Math.max(earliestEnds.get(turn) as number, ...oncomingMs));
   }
   return ends;
 };

@@ -22,7 +22,7 @@ const turnIndexOf = memoise((intersection: Intersection): TurnIndex => {
     .filter(({ movements: own = [] }) => own.every(({ from }) => turnLanes.has(from)))
     .map(({ id }) => id)
     .filter((id) => stages.some(({ permissive }) => permissive?.includes(id)));
-  const opposed = new Set(timingTableOf(intersection).opposing.map(([turn]) => turn));
+  const opposed = timingTableOf(intersection).permitted;
   return {
     turnLanes,
     turnGroups: new Set(

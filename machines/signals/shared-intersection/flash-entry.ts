@@ -4,9 +4,8 @@
  * during the minimum green of oncoming traffic at another cabinet (a yellow trap). All nodes
  * therefore wait until that minimum has passed, which each computes from the same leases.
  */
-import { opposingPairsOf } from '../../../protocol/district/signal-rules.ts';
 import { rightOf } from '../../district/commands/right-of-way.ts';
-import { flashingMs, MIN_LEAD_TIME_MS, redAmberMs, tailMs } from './grant.ts';
+import { flashingMs, MIN_LEAD_TIME_MS, oncomingOf, redAmberMs, tailMs } from './grant.ts';
 import { type LeaseholderView, toLocalSpan } from './granted-greens.ts';
 
 /** Greens that end within this time of each other end together. */
@@ -37,10 +36,14 @@ export const findFlashPostponementMs = (
   // A driver may hold a green until all vehicle greens of its cabinet can end together.
   const vehicles = greens.filter(({ group }) => group.kind !== 'pedestrian');
   const lastEndMs = Math.max(...vehicles.map(({ endMs }) => endMs));
-  const safeTimesMs = opposingPairsOf(view.intersection).flatMap(([turnId, oncomingId]) => {
-    const turn = greens.find(({ group, permissive }) => permissive && group.id === turnId);
-    const oncoming = greens.find(({ group }) => group.id === oncomingId);
-    if (!turn || !oncoming || nodes[turnId] === nodes[oncomingId]) return [];
+  const pairs = greens.flatMap((turn) => {
+    const ids = oncomingOf(view.intersection, { ...turn, group: turn.group.id });
+    return greens
+      .filter(({ group }) => ids.includes(group.id))
+      .map((oncoming) => ({ turn, oncoming }));
+  });
+  const safeTimesMs = pairs.flatMap(({ turn, oncoming }) => {
+    if (nodes[turn.group.id] === nodes[oncoming.group.id]) return [];
     const oncomingEndMs = Math.min(oncoming.leasedEndMs, lastEndMs);
     if (oncomingEndMs <= turn.endMs + TOLERANCE_MS) return [];
     const safeMs = oncomingEndMs - flashingMs(turn.group);

@@ -165,8 +165,9 @@ export const admitPedestrians = (
  * that yield to it. A turn, or the oncoming traffic of one, starts only with its stage.
  */
 const canJoinStage = (input: GrantInput, group: Group, startMs: number): boolean => {
-  const { groups, crossings, opposing } = timingTableOf(input.intersection);
-  if (opposing.flat().includes(group.id)) return false;
+  const { groups, crossings, permitted } = timingTableOf(input.intersection);
+  const rules = [...permitted.values()].flat();
+  if (rules.some(({ turn, oncoming }) => [turn, oncoming].includes(group.id))) return false;
   return crossings.every(([turn, crossing]) => {
     if (turn === group.id) return false;
     const lease = crossing === group.id ? findLatestLease(input, turn) : undefined;

@@ -23,6 +23,11 @@ import {
   isEmptyInterval,
 } from '../../district/commands/right-of-way.ts';
 import { clearanceMs } from '../intersection-model/stage-sequence.ts';
+import {
+  listOncomingGroups,
+  type TrapOptions,
+  timingTableOf,
+} from '../intersection-model/timing-table.ts';
 
 export type GrantCommand = Extract<Command, { kind: 'right.grant' }>;
 
@@ -233,3 +238,13 @@ export const createGrantCommand = (
   last,
   grants,
 });
+
+/** Returns the signal groups whose green must not outlast the green of a lease (yellow trap). */
+export const oncomingOf = (
+  intersection: Intersection,
+  { group, permissive }: Pick<Interval, 'group' | 'permissive'>,
+  options?: TrapOptions,
+): string[] => {
+  const green = { lamp: permissive ? 'greenPermissive' : 'green' };
+  return listOncomingGroups(timingTableOf(intersection), group, green, options);
+};

@@ -12,14 +12,13 @@ import type { State } from '../../../protocol/cluster/log-commands.ts';
 import type { ShowLampsRequest } from '../../../protocol/cluster/requests.ts';
 import type { Interval } from '../../../protocol/cluster/right-of-way.ts';
 import type { Group, Intersection } from '../../../protocol/district/district.ts';
-import { hasPair, opposingPairsOf } from '../../../protocol/district/signal-rules.ts';
 import type { Timing } from '../../../protocol/district/timing.ts';
 import { maxDriftMs } from '../../../protocol/district/timing.ts';
 import { boundAt, type Estimate } from '../../cluster/consensus/clock-estimate.ts';
 import { createOverlapCheck, rightOf } from '../../district/commands/right-of-way.ts';
 import type { TimedCall } from '../../district/orders/active-calls.ts';
 import { TAIL_RED_MS } from '../intersection-model/stage-sequence.ts';
-import { flashingMs, LATE_MS, MIN_LEAD_TIME_MS, tailMs } from './grant.ts';
+import { flashingMs, LATE_MS, MIN_LEAD_TIME_MS, oncomingOf, tailMs } from './grant.ts';
 import type { LitSpan } from './lamp-timeline.ts';
 import { buildNodeTimelines } from './node-timelines.ts';
 import { findInterruptedLeases } from './preemptions.ts';
@@ -101,17 +100,16 @@ export const computePreemptionReleases = (
     current.map(({ interval }) => interval),
     call.group,
   );
-  const opposing = opposingPairsOf(intersection);
   const mayOverlap = createOverlapCheck(intersection);
   return leases.flatMap(({ interval, group, offsetMs, earliestEndMs, hasBegun }): Release[] => {
-    const { term, fromMs, released, permissive } = interval;
+    const { term, fromMs, released } = interval;
     const isPending = pendingReleases.some((release) => matchesInterval(release, interval));
     if (intersection.nodes?.[group.id] !== view.id || released || isPending) return [];
     if (!hasBegun) return [{ group: group.id, term, fromMs, untilMs: fromMs }];
     const isConflicting = !mayOverlap(interval, { group: call.group, permissive: false });
     if (!isConflicting && !interrupted.includes(interval)) return [];
-    const oncoming = current.filter(
-      (one) => permissive && hasPair(opposing, group.id, one.group.id),
+    const oncoming = current.filter((one) =>
+      oncomingOf(intersection, interval).includes(one.group.id),
     );
     const endMs = Math.max(earliestEndMs, ...oncoming.map((one) => one.earliestEndMs));
     const untilMs = Math.min(endMs + tailMs(group) + offsetMs, interval.untilMs);

@@ -7,7 +7,6 @@
 import type { ShowLampsRequest } from '../../../protocol/cluster/requests.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { hasPair } from '../../../protocol/district/signal-rules.ts';
-import { guardedPairsOf } from '../intersection-model/ending-groups.ts';
 import { timingTableOf } from '../intersection-model/timing-table.ts';
 import { redAmberMs, tailMs } from './grant.ts';
 import { buildGroupTimeline, type TimelineInput } from './lamp-timeline.ts';
@@ -31,13 +30,13 @@ const listGreens = (steps: Steps) =>
     };
   });
 
-/** Returns the ends of both greens wherever a permissive turn ends during the oncoming green. */
-const findTraps = (turn: TimelineInput, oncoming: TimelineInput) => {
+/** Returns the ends of both greens wherever a permitted turn ends during the oncoming green. */
+const findTraps = (turn: TimelineInput, oncoming: TimelineInput, isCircular: boolean) => {
   const oncomingGreens = listGreens(buildGroupTimeline(oncoming));
   return listGreens(buildGroupTimeline(turn)).flatMap(({ isPermissive, untilMs: turnEndMs }) =>
     oncomingGreens
       .filter(({ fromMs, untilMs }) => fromMs < turnEndMs && turnEndMs + ROUNDING_MS < untilMs)
-      .filter(() => isPermissive)
+      .filter(() => isPermissive || isCircular)
       .map(({ untilMs }) => ({ turnEndMs, oncomingEndMs: untilMs })),
   );
 };
@@ -105,13 +104,13 @@ export const buildNodeTimelines = (
   const inputs = new Map(
     walking.map((one) => [one.group.id, afterLeadingIntervals(intersection, one, walking)]),
   );
-  const pairs = guardedPairsOf(timingTableOf(intersection), { atMs: 0, keepsAcceptedTraps: true });
+  const rules = [...timingTableOf(intersection).permitted.values()].flat();
   // End the oncoming green with the turn. If its minimum green prevents that, hold the turn.
   for (const remedy of ['endOncoming', 'holdTurn'] as const) {
-    for (const [turnId, oncomingId] of pairs) {
+    for (const { turn: turnId, oncoming: oncomingId, isCircular, isAccepted } of rules) {
       const [turn, oncoming] = [inputs.get(turnId), inputs.get(oncomingId)];
-      if (!turn || !oncoming) continue;
-      const traps = findTraps(turn, oncoming);
+      if (!turn || !oncoming || isAccepted) continue;
+      const traps = findTraps(turn, oncoming, isCircular);
       if (remedy === 'endOncoming') {
         inputs.set(
           oncomingId,

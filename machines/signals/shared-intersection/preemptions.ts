@@ -11,7 +11,6 @@ import type { FactOf } from '../../../protocol/cluster/event.ts';
 import type { Preemption, State } from '../../../protocol/cluster/log-commands.ts';
 import type { Interval } from '../../../protocol/cluster/right-of-way.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
-import { hasPair, opposingPairsOf } from '../../../protocol/district/signal-rules.ts';
 import { lookUp } from '../../collections/immutable-map.ts';
 import {
   computeClearTimeMs,
@@ -28,7 +27,7 @@ import {
   preemptionRankOf,
   type TimedCall,
 } from '../../district/orders/active-calls.ts';
-import { findProtectedStage } from './grant.ts';
+import { findProtectedStage, oncomingOf } from './grant.ts';
 
 /**
  * Maps each preemption id to the times from which its delay and its duration run, on the node's own
@@ -125,7 +124,7 @@ export const selectPreemption = (
 
 /**
  * Returns the current leases that a preemption for `group` interrupts: those that conflict with it,
- * permissive turns that cannot continue in its stage, and the oncoming greens of interrupted turns.
+ * permitted turns that cannot continue in its stage, and the oncoming greens of interrupted turns.
  * An oncoming green that continued would form a yellow trap, even if it is the requested green.
  */
 export const findInterruptedLeases = (
@@ -134,12 +133,10 @@ export const findInterruptedLeases = (
   group: string,
 ): Interval[] => {
   const mayOverlap = createOverlapCheck(intersection);
-  const opposing = opposingPairsOf(intersection);
-  const { permissive: continuing = [] } = findProtectedStage(intersection, group) ?? {};
+  const { green = [], permissive = [] } = findProtectedStage(intersection, group) ?? {};
   const isEndingTurn = (lease: Interval) =>
-    lease.permissive &&
-    opposing.some(([turn]) => turn === lease.group) &&
-    (lease.released || !continuing.includes(lease.group));
+    oncomingOf(intersection, lease).length > 0 &&
+    (lease.released || !(lease.permissive ? permissive : [...green, group]).includes(lease.group));
   const interrupted = new Set(
     current.filter(
       (lease) => !mayOverlap(lease, { group, permissive: false }) || isEndingTurn(lease),
@@ -148,7 +145,7 @@ export const findInterruptedLeases = (
   // The iteration also visits the leases that it adds.
   for (const turn of interrupted) {
     for (const lease of current) {
-      if (turn.permissive && hasPair(opposing, turn.group, lease.group)) interrupted.add(lease);
+      if (oncomingOf(intersection, turn).includes(lease.group)) interrupted.add(lease);
     }
   }
   return [...interrupted];

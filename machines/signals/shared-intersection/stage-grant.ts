@@ -10,11 +10,9 @@
 import type { Grant, RightOfWay } from '../../../protocol/cluster/right-of-way.ts';
 import type { Group, Stage } from '../../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../../protocol/district/queries.ts';
-import { type GroupPair, hasPair } from '../../../protocol/district/signal-rules.ts';
-import { findEndingGroups, guardedPairsOf } from '../intersection-model/ending-groups.ts';
+import { findEndingGroups } from '../intersection-model/ending-groups.ts';
 import { type GreenTimes, openGreenOf } from '../intersection-model/green-times.ts';
 import { minGreenMs } from '../intersection-model/stage-sequence.ts';
-import { timingTableOf } from '../intersection-model/timing-table.ts';
 import { transition } from '../intersection-model/transition.ts';
 import {
   COMMIT_ALLOWANCE_MS,
@@ -32,6 +30,7 @@ import {
   LATE_MS,
   MIN_LEAD_TIME_MS,
   minLookaheadMs,
+  oncomingOf,
   redAmberMs,
   tailMs,
 } from './grant.ts';
@@ -70,9 +69,6 @@ export interface StageRequest extends StageTiming {
   readonly by?: Pick<RightOfWay['last'], 'plan' | 'call'>;
 }
 
-const guardedPairs = ({ intersection }: GrantInput, { keepsAcceptedTraps }: StageTiming) =>
-  guardedPairsOf(timingTableOf(intersection), { atMs: 0, keepsAcceptedTraps });
-
 /** Returns the stage with only the given signal groups. */
 export const restrictStage = (stage: Stage, isKept: (group: string) => boolean): Stage => ({
   id: stage.id,
@@ -94,23 +90,24 @@ const toGreenTimes = (input: GrantInput, open: ReadonlySet<string>): GreenTimes 
   );
 
 /**
- * Removes from `continuing` the oncoming greens of permissive turns that do not continue. Unlike a
+ * Removes from `continuing` the oncoming greens of permitted turns that do not continue. Unlike a
  * single node, the leader never holds a flashing yellow arrow instead, because the turn may be
  * ending for lack of a working node.
  */
 const withoutTrappingGreens = (
   input: GrantInput,
   continuing: readonly string[],
-  pairs: readonly GroupPair[],
+  timing: StageTiming,
 ): Set<string> => {
   const kept = new Set(continuing);
   const ending = new Set(input.intersection.groups.filter(({ id }) => !kept.has(id)));
   // The iteration also visits the signal groups that it adds.
   for (const turn of ending) {
     const lease = findLatestLease(input, turn.id);
-    if (!lease?.permissive) continue;
+    if (!lease) continue;
+    const trapping = oncomingOf(input.intersection, lease, timing);
     for (const oncoming of input.intersection.groups) {
-      if (!kept.has(oncoming.id) || !hasPair(pairs, turn.id, oncoming.id)) continue;
+      if (!kept.has(oncoming.id) || !trapping.includes(oncoming.id)) continue;
       const fromMs = Math.max(input.view.nowMs, findLatestLease(input, oncoming.id)?.fromMs ?? 0);
       if (lease.untilMs - tailMs(turn) <= fromMs) continue;
       kept.delete(oncoming.id);
@@ -142,7 +139,7 @@ const findContinuingGroups = (input: GrantInput, request: StageRequest, atMs: nu
       (permissive ? stage.permissive : stage.green)?.includes(group),
     )
     .flatMap(({ group }) => (ending.has(group) ? [] : [group]));
-  return withoutTrappingGreens(input, continuing, guardedPairs(input, request));
+  return withoutTrappingGreens(input, continuing, request);
 };
 
 /** Returns the command that starts a stage, or undefined if the horizon is too close for it. */
@@ -240,7 +237,7 @@ export const findExtendableGreens = (
     return isUsable && fromMs < minEndMs ? [{ ...green, group, fromMs, minEndMs }] : [];
   });
   const ids = greens.map(({ group }) => group.id);
-  const continuing = withoutTrappingGreens(input, ids, guardedPairs(input, timing));
+  const continuing = withoutTrappingGreens(input, ids, timing);
   return greens.filter(({ group }) => continuing.has(group.id));
 };
 
@@ -254,7 +251,6 @@ export const grantGreens = (
   { greens, ...timing }: StageTiming & { readonly greens: readonly StageGreen[] },
 ): GrantCommand | undefined => {
   const { view, intersection } = input;
-  const pairs = guardedPairs(input, timing);
   const plannedEndOf = ({ group }: StageGreen) =>
     last.plannedMs - Math.max(0, timing.advancesMs.get(group.id) ?? 0);
   const lookaheadEndMs =
@@ -269,9 +265,14 @@ export const grantGreens = (
     greens.map((one) => [one, Math.max(one.minEndMs, Math.min(greenUntilMs, plannedEndOf(one)))]),
   );
   // A turn can be the oncoming traffic of another turn, so each round follows one link of a chain.
-  for (const _ of pairs) {
-    for (const turn of greens.filter(({ permissive }) => permissive)) {
-      const oncoming = greens.filter(({ group }) => hasPair(pairs, turn.group.id, group.id));
+  const turns = greens.flatMap((turn) => {
+    const ids = oncomingOf(intersection, { ...turn, group: turn.group.id }, timing);
+    return ids.length > 0
+      ? { turn, oncoming: greens.filter(({ group }) => ids.includes(group.id)) }
+      : [];
+  });
+  for (const _ of turns) {
+    for (const { turn, oncoming } of turns) {
       ends.set(turn, Math.max(...[turn, ...oncoming].map((one) => ends.get(one) ?? greenUntilMs)));
     }
   }

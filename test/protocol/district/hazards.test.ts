@@ -123,16 +123,12 @@ describe('a hazard counts until the file accepts that very pair or value', () =>
     ],
     ['a turn that yields by law', BY_LAW, {}, []],
     ['its trap', { ...BY_LAW, stages: [BOTH, ONCOMING, SIDE, WALK] }, {}, TRAP],
-    [
-      'its trap if stages are skipped',
-      { ...BY_LAW, stages: [ONCOMING, BOTH, SIDE, WALK] },
-      {},
-      TRAP,
-    ],
+    ['a stage that may be skipped', { ...BY_LAW, stages: [ONCOMING, BOTH, SIDE, WALK] }, {}, []],
+    ['its unequal ambers', BY_LAW, { left: { amberS: 5 } }, []],
     ['its trap in a program', { ...BY_LAW, programs: [program('a', 10, false)] }, {}, TRAP],
     [
       'its trap with the pair reversed',
-      { ...BY_LAW, yieldsByLaw: [['east', 'left']], adaptiveStages: [ONCOMING] },
+      { ...BY_LAW, yieldsByLaw: [['east', 'left']], stages: [BOTH, ONCOMING, SIDE, WALK] },
       {},
       TRAP,
     ],
@@ -143,11 +139,33 @@ describe('a hazard counts until the file accepts that very pair or value', () =>
       [],
     ],
     ['an adaptive stage, which the controller guards', { adaptiveStages: [ONCOMING] }, {}, []],
+    ['that stage if opposing omits the pair', { adaptiveStages: [ONCOMING], opposing: [] }, {}, []],
     [
-      'that stage if opposing omits the pair',
-      { adaptiveStages: [ONCOMING], opposing: [] },
-      {},
+      'a turn by law on the side of the road that the lanes contradict',
+      { ...BY_LAW, drivingSide: 'left' },
+      {
+        left: vehicles('left', 'W', 'S', 'r'),
+        north: {
+          movements: [
+            { link: 0, from: 'N_0', to: 'W-exit_1', direction: 'r' },
+            { link: 1, from: 'N_1', to: 'E-exit_1', direction: 'l' },
+          ],
+        },
+      },
       TRAP,
+    ],
+    [
+      'crossing roads in flashYields',
+      { flashYields: [['north', 'west']] },
+      {},
+      ['conflictingFlash north west'],
+    ],
+    ['a turn and its oncoming traffic in flashYields', { flashYields: [LEFT] }, {}, []],
+    [
+      'crossing roads that flash amber because one yields',
+      { yields: [LEFT, ['north', 'west']], opposing: [LEFT] },
+      { west: { flash: 'amber' }, north: { faultDisplay: 'amber' } },
+      ['conflictingFlash west north'],
     ],
     [
       'a trap in a second program, which never runs',

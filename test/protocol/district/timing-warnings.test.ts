@@ -127,7 +127,7 @@ test('warns of one long intergreen that the other groups of a cycle would hide',
 test('a file of an earlier release is warned of its traps and late walks', () => {
   const late = program({ walk: [{ fromS: 5, untilS: 10 }] });
   expect(warningsOf(junction({ ...late, stages: [A, mainOnly, B] }))).toEqual([
-    'yellowTrap stages',
+    'avoidedYellowTrap stages',
     'lateWalk programs[0].timetable.greens.walk',
   ]);
 });

@@ -135,9 +135,10 @@ export const chooseWindowStage = (situation: Situation): WindowChoice => {
 
 /** True if a change may interrupt a green, to keep an oncoming turn out of a yellow trap. */
 const facesPermissiveTurn = ({ intersection, times }: Situation, { timing }: PlannedPhase) =>
-  timingTableOf(intersection).opposing.some(
-    ([turn, oncoming]) =>
-      oncoming === timing.id && openGreenOf(times, turn)?.lamp === 'greenPermissive',
+  [...timingTableOf(intersection).permitted].some(
+    ([turn, rules]) =>
+      openGreenOf(times, turn)?.lamp === 'greenPermissive' &&
+      rules.some(({ oncoming }) => oncoming === timing.id),
   );
 
 /** Returns the first window into which the minimum green of a signal group still fits. */

@@ -15,6 +15,7 @@ import type {
   Program,
   Stage,
 } from '../../../../protocol/district/district.ts';
+import { isProgramTrap } from '../../../../protocol/district/permitted-turns.ts';
 import { memoise } from '../../../../protocol/memoise.ts';
 import { timingTableOf } from '../../intersection-model/timing-table.ts';
 import type { Edge, OwnProgram, Step } from '../stages/splits.ts';
@@ -77,10 +78,16 @@ const lacksMutualClearance = (
   });
 };
 
+/** True if a program has a yellow trap that the file does not accept. Its stages avoid the trap. */
+const hasUnacceptedTrap = (intersection: Intersection, timetable: CycleGreens): boolean =>
+  [...timingTableOf(intersection).permitted.values()]
+    .flat()
+    .some((rule) => !rule.isAccepted && isProgramTrap(rule, timetable));
+
 /** Divides a program into steps. Returns null if it must run stage by stage. */
 export const compileProgram = (intersection: Intersection, program: Program): OwnProgram | null => {
   const { timetable } = program;
-  if (!timetable) return null;
+  if (!timetable || hasUnacceptedTrap(intersection, timetable)) return null;
   const cycleMs = timetable.cycleS * 1000;
   const runs = intersection.groups.flatMap((group) => computeGreenRuns(timetable, group));
   if (lacksMutualClearance(intersection, runs, timetable)) return null;

@@ -7,7 +7,7 @@ import { fromStages, vehicles } from '../signal-control/dual-ring.ts';
 
 const move = (link: number, from: string, to: string, direction: 's' | 'l' | 'r') => ({
   link,
-  from: `${from}_0`,
+  from: `${from}_${direction === 'l' ? 1 : 0}`,
   to: `${to}_0`,
   direction,
 });
@@ -20,10 +20,16 @@ const listEnding = (southTurn: 'l' | 'r', keepsAcceptedTraps: boolean) => {
       vehicles('S', { movements: [move(0, 'S', 'toN', 's'), move(1, 'S', exit, southTurn)] }),
       vehicles('N', { movements: [move(2, 'N', 'toS', 's')] }),
       vehicles('N-r', { movements: [move(3, 'N', 'toW', 'r')] }),
-      vehicles('W-l', { movements: [move(4, 'W', 'toN', 'l')] }),
+      vehicles('W-l', { movements: [move(4, 'W', 'toN', 'l'), move(5, 'W', 'toS', 'r')] }),
     ],
     { stages: ['S+N+(N-r)', 'W-l+N-r'] },
-    { opposing: [] },
+    {
+      yields: [
+        ['N-r', 'S'],
+        ['N-r', 'N'],
+      ],
+      opposing: [],
+    },
   );
   const [from, to] = intersection.stages as [Stage, Stage];
   const before = createGreenTimes(intersection, from, -60_000);
@@ -38,6 +44,6 @@ test('the right turn goes on if nobody turns left into its street', () => {
   expect(listEnding('r', false)).toEqual(['N', 'S']);
 });
 
-test('the configured sequence runs as its engineer has timed it', () => {
-  expect(listEnding('l', true)).toEqual(['N', 'S']);
+test('the configured sequence keeps no trap that the file has not accepted', () => {
+  expect(listEnding('l', true)).toEqual(['N', 'N-r', 'S']);
 });

@@ -173,7 +173,9 @@ export const drawRingPlan = (random: Random, extra: ExtraStages): RingPlan => {
       amberS: direction === 's' ? 4 : 3,
       redClearanceS: direction === 'r' && extra !== 'phased' ? 1 : 2,
       ...(recall === 'minimum' || recall === 'maximum' ? { recall } : { skipWhenEmpty: true }),
-      movements: [{ link, from: `${from}_${link}`, to: `exit${link}_0`, direction }],
+      movements: [
+        { link, from: `${from}_${'rsl'.indexOf(direction)}`, to: `exit${link}_0`, direction },
+      ],
     });
   });
   const pairs = listPairs(ids, { sharesLanes: random() < 0.4 });

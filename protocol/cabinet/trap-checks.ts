@@ -1,0 +1,133 @@
+/**
+ * The safety checker's rule against the yellow trap, for the pairs that a file need not state.
+ *
+ * It finds them with no code of the controller (`permitted-turns.ts`), and asks no conflict table
+ * which groups may be green together, because it sees that. It knows only which five-section heads
+ * repeat their through signal, since that decides what the bulbs show.
+ */
+import type { Group, Intersection, NumberedIntersection } from '../district/district.ts';
+import { sharedFacesOf } from '../district/shared-faces.ts';
+import type { GroupHistory } from './lamp-history.ts';
+import { createTrapCheck, type LampCheck } from './turn-checks.ts';
+
+type Described = Intersection & Pick<NumberedIntersection, 'drivingSide'>;
+
+interface Path {
+  readonly group: string;
+  readonly approach: string;
+  readonly exit: string;
+  readonly lane: number;
+  /** `s`, `l`, `r` or `t`. */
+  readonly direction: string | undefined;
+}
+
+/** With more approaches, a signal may control several junctions. */
+const ONE_JUNCTION_APPROACHES_MAX = 4;
+
+export const createUnstatedTrapChecks = (
+  intersection: Described,
+  histories: ReadonlyMap<string, GroupHistory>,
+): LampCheck[] => {
+  const { groups, yields, opposing, yellowTraps = [] } = intersection;
+  const vehicles = groups.filter(({ kind }) => kind === 'vehicle');
+  const paths = vehicles.flatMap(listPaths);
+  const farSide = findFarSide(intersection, paths);
+  const nearSide = farSide === 'l' ? 'r' : 'l';
+  const isOneJunction =
+    new Set(paths.map((one) => one.approach)).size <= ONE_JUNCTION_APPROACHES_MAX;
+  const faces = new Map(sharedFacesOf(intersection));
+  const pathsOf = (id: string, direction: string) =>
+    paths.filter((one) => one.group === id && one.direction === direction);
+  const merges = (turn: Path, other: Path) =>
+    other.direction === nearSide && other.exit === turn.exit && other.approach !== turn.approach;
+  const crosses = (turn: Path, through: Path) =>
+    through.approach !== turn.approach &&
+    through.exit !== turn.exit &&
+    (isOneJunction || paths.some((one) => one.approach === through.approach && merges(turn, one)));
+
+  /** Returns whether the turn waits for the other group on every green, or on a permissive one. */
+  const classify = (turn: string, other: string): 'circular' | 'permissive' | undefined => {
+    const own = pathsOf(turn, farSide);
+    if (own.some((one) => pathsOf(other, 's').some((through) => crosses(one, through))))
+      return 'circular';
+    const isMerging = own.some((one) => pathsOf(other, nearSide).some((near) => merges(one, near)));
+    if (isMerging && pathsOf(turn, 's').length + pathsOf(turn, nearSide).length > 0)
+      return 'circular';
+    if (!includesPair(yields, turn, other)) return undefined;
+    // Without `opposing`, a group that states no directions may contain any movement.
+    const mayGo = (id: string, direction: string) =>
+      pathsOf(id, direction).length > 0 || paths.every((one) => one.group !== id || !one.direction);
+    const isAssumed = !opposing && mayGo(turn, 'l') && mayGo(other, 's');
+    return isMerging || isAssumed ? 'permissive' : undefined;
+  };
+
+  return vehicles.flatMap(({ id: turn }) =>
+    vehicles.flatMap(({ id: other }) => {
+      const isStated = includesPair([...(opposing ?? []), ...yellowTraps], turn, other);
+      const kind =
+        turn === other || includesPair(yellowTraps, turn, other)
+          ? undefined
+          : classify(turn, other);
+      const [own, oncoming] = [histories.get(turn), histories.get(other)];
+      if (!kind || !own || !oncoming) return [];
+      const face = isStated ? undefined : histories.get(faces.get(turn) ?? '');
+      return [
+        // `turn-checks.ts` checks the permissive green of a stated pair, and its shared face.
+        ...(isStated ? [] : [createTrapCheck(own, oncoming, { greens: 'permissive' })]),
+        ...(kind === 'circular' ? [createTrapCheck(own, oncoming, { greens: 'protected' })] : []),
+        ...(face && face !== oncoming ? [createTrapCheck(face, oncoming, { greens: 'all' })] : []),
+      ];
+    }),
+  );
+};
+
+const includesPair = (pairs: readonly (readonly string[])[], a: string, b: string): boolean =>
+  pairs.some(([first, second]) => first === a && second === b);
+
+const listPaths = ({ id, movements = [] }: Group): Path[] =>
+  movements.map(({ from, to, direction }) => {
+    const [approach = '', exit = ''] = [from, to].map((lane) => lane.replace(/_\d+$/, ''));
+    return {
+      group: id,
+      approach,
+      exit,
+      lane: Number(from.slice(approach.length + 1) || Number.NaN),
+      direction: direction?.toLowerCase() ?? findCompassDirection(approach, exit),
+    };
+  });
+
+/** Returns the direction between two streets that are named after the four points of the compass. */
+const findCompassDirection = (approach: string, exit: string): string | undefined => {
+  const [from = -1, to = -1] = [approach, exit].map((street) => {
+    const [, point = '?'] =
+      /(?:^|\.)(n|e|s|w|north|east|south|west)(?:[-_][^.]*)?$/i.exec(street) ?? [];
+    return 'nesw'.indexOf(point.charAt(0).toLowerCase());
+  });
+  return from < 0 || to < 0 ? undefined : 'tlsr'.charAt((to - from + 4) % 4);
+};
+
+/** Returns the direction of the turns that cross oncoming traffic. Lanes count from the kerb. */
+const findFarSide = ({ drivingSide, opposing, yields }: Described, paths: readonly Path[]) => {
+  if (drivingSide) return drivingSide === 'right' ? 'l' : 'r';
+  const [lefts = [], rights = []] = ['l', 'r'].map((letter) =>
+    paths.filter(({ direction }) => direction === letter),
+  );
+  const countYielding = (turns: readonly Path[]) =>
+    turns.filter((turn) =>
+      paths.some(
+        ({ group, direction, approach, exit }) =>
+          direction === 's' &&
+          approach !== turn.approach &&
+          exit !== turn.exit &&
+          includesPair(opposing ?? yields, turn.group, group),
+      ),
+    ).length;
+  const countOuter = (turns: readonly Path[], others: readonly Path[]) =>
+    turns.filter((turn) =>
+      others.some((one) => one.approach === turn.approach && one.lane < turn.lane),
+    ).length;
+  const balance =
+    countYielding(lefts) - countYielding(rights) ||
+    countOuter(lefts, rights) - countOuter(rights, lefts);
+  return balance < 0 ? 'r' : 'l';
+};
