@@ -77,8 +77,7 @@ const GROUP_FIELDS: { readonly [K in keyof Required<Group>]: Judge<Group[K]> } =
   preemptRanks: other,
   onCall: other,
   recall: other,
-  // Without the field, a driver of 0.10.0 can flash amber.
-  flash: (_, after) => (after === 'red' ? 'other' : 'relaxing'),
+  flash: (_, after = 'red') => (after === 'red' ? 'other' : 'relaxing'),
   faultDisplay: (_, after) => (after === 'red' ? 'other' : 'relaxing'),
   latchDisplay: (_, after = 'red') => (after === 'red' ? 'other' : 'relaxing'),
   movements: other,

@@ -39,6 +39,10 @@ const effectsOf = (a: Intersection, b: Intersection) =>
   new Set(listDifferences(a, b).map(({ effect }) => effect));
 
 describe('a difference', () => {
+  test('that returns a group to the default red flash is not relaxing', () => {
+    expect(effectsOf(ns({ flash: 'amber' }), base)).toEqual(new Set(['other']));
+  });
+
   test.each<[string, Intersection, Intersection]>([
     ['minimum green', ns({ minGreenS: 3 }), base],
     ['amber', ns({ amberS: 1.1 }), base],
