@@ -50,7 +50,8 @@ export interface Hardware<Extra extends ExtraBulb = never> {
   readonly files?: readonly string[];
   /**
    * A directory on disk that belongs to these bulbs, whichever user runs the driver. The driver keeps
-   * a copy of their latch and their record of orders there.
+   * a copy of their latch and their record of orders there. Default: the directory of the program, unless
+   * `runLamps` has the option `latch`.
    */
   readonly folder?: string;
 }

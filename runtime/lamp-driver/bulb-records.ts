@@ -1,13 +1,14 @@
 /**
  * Finds what earlier drivers have recorded about the same bulbs. A driver's own directory follows the
- * district file, the user and `--latch`, and none of those identifies the bulbs. Their output files do.
+ * district file, the user and `--latch`, and none of those identifies the bulbs. Their output
+ * files do.
  *
  * Each record therefore names its outputs, and has a copy in the directory of the wiring. The copy
  * outlasts a change of user, and the original a wiring directory in memory. Every write increments the
  * record's revision, so the newest one is known without a clock.
  *
- * Rejected alternatives: a directory for the whole host, which needs root or is open to forgery; and a
- * link to the previous directory, which another user cannot read and its own user may delete.
+ * Rejected alternatives: a directory for the whole host, which needs root or is open to forgery;
+ * and a link to the previous directory, which another user cannot read and its own user may delete.
  */
 import { access, constants, lstat, readdir, realpath, stat, statfs } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
@@ -187,7 +188,7 @@ const matchRecord = async (
   if (recorded && recorded.length + outputs.length > 0) return otherwise;
   // Without outputs to compare, the id decides, unless the wiring directories are known to differ.
   const wiring = await readWiringFolder(found);
-  const hasSameWiring = wiring === (await resolveLinks(hardware.folder));
+  const hasSameWiring = found.isCopy || wiring === (await resolveLinks(hardware.folder));
   if (wiring !== undefined && !hasSameWiring) return otherwise;
   if (hasSameId) return 'same';
   const isGone = !district.intersections.some(({ id }) => id === found.intersection);

@@ -2,7 +2,7 @@
  * Keeps the command record of real lamps in a file beside their last description, and a copy of it and
  * of the latch with the wiring. It continues the newest record of the same bulbs (`bulb-records.ts`).
  */
-import { join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import type { CommandRecord, CommandRecordStore } from '../../cabinet/command-record.ts';
 import { latchFile } from '../../cabinet/file-latch.ts';
 import type { Latch } from '../../cabinet/latch.ts';
@@ -42,7 +42,7 @@ export class DriverCommandRecord implements CommandRecordStore {
 
   constructor(lamps: RecordedLamps, latch: Latch, report: (message: string) => void) {
     const { home, intersection } = lamps;
-    this.#lamps = lamps;
+    this.#lamps = withWiringFolder(lamps);
     this.#file = locateDescription(home, intersection, RECORD_EXTENSION);
     this.#descriptionFile = locateDescription(home, intersection);
     this.#report = report;
@@ -95,8 +95,7 @@ export class DriverCommandRecord implements CommandRecordStore {
     const description = await readAtStartUp({ kind: 'read', file: this.#descriptionFile });
     const { hardware, isHomeFixed } = this.#lamps;
     if (description !== undefined) return { record: { hasRun: true } };
-    if (isHomeFixed || hardware.folder === undefined || copy?.isDurable)
-      return { record: { hasRun: false } };
+    if (isHomeFixed || copy?.isDurable) return { record: { hasRun: false } };
     const latch = `${hardware.folder} is read-only or in memory, so an earlier fault or order of these lamps would be unknown`;
     return { record: { hasRun: true }, latch };
   }
@@ -141,6 +140,13 @@ export class DriverCommandRecord implements CommandRecordStore {
   }
 }
 
+/** Custom hardware is wired in its program, whose directory stays when the user changes. */
+const withWiringFolder = (lamps: RecordedLamps): RecordedLamps => {
+  const { files = [], folder } = lamps.hardware;
+  if (folder !== undefined || lamps.isHomeFixed) return lamps;
+  return { ...lamps, hardware: { files, folder: dirname(resolve(process.argv[1] ?? 'program')) } };
+};
+
 type Copy = Awaited<ReturnType<typeof openCopyFolder>>;
 
 interface Past {
@@ -153,8 +159,8 @@ const digestLocation = ({ home, district, node }: RecordedLamps): string =>
   digestOf([resolve(home), latchFolder(district), node ?? null]);
 
 /**
- * Whatever has moved a record has probably moved the node's store too, so only the store that holds the
- * orders may end them. Orders name their intersection, so after a new id no store holds them.
+ * Whatever has moved a record has probably moved the node's store too, so only the store that
+ * holds the orders may end them. Orders name their intersection, so no store has those of a new id.
  */
 const moveRecord = (found: FoundRecord, lamps: RecordedLamps): BulbRecord => {
   const { record } = found;

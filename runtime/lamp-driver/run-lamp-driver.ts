@@ -59,8 +59,8 @@ export interface LampsOptions {
   readonly socket?: string;
   /**
    * The directory for the files that record latched faults, so that an intersection keeps flashing
-   * after a restart. Defaults to a subdirectory of the user's state directory. Real lamps also keep a
-   * copy in the `folder` of their hardware.
+   * after a restart. Defaults to a subdirectory of the user's state directory. Real lamps also
+   * keep a copy in the `folder` of their hardware.
    */
   readonly latch?: string;
   /**

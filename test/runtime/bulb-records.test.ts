@@ -29,7 +29,12 @@ let root: string;
 const path = (name: string) => join(root, name);
 beforeEach(() => {
   root = temporaryFolder();
-  return () => void vi.unstubAllEnvs();
+  const { argv } = process;
+  process.argv = ['node', path('program/lamps.js')];
+  return () => {
+    process.argv = argv;
+    vi.unstubAllEnvs();
+  };
 });
 
 interface Cabinet {
@@ -120,11 +125,14 @@ describe('the record of real lamps', { tags: 'linux' }, () => {
     expectMoved(await start({ custom: {}, ...edit }));
   });
 
-  test('of hardware with a folder survives a new state directory', async () => {
-    const custom = { folder: path('board') };
-    await leaveDarkAndLatched({ custom });
-    expectMoved(await start({ custom, state: 'other' }));
-  });
+  test.each(['board', undefined])(
+    'of hardware with the folder %s survives a new state directory',
+    async (name) => {
+      const custom = name ? { folder: path(name) } : {};
+      await leaveDarkAndLatched({ custom });
+      expectMoved(await start({ custom, state: 'other' }));
+    },
+  );
 
   test.each([
     ['renamed', () => renameSync(path('bulbs/x1'), path('bulbs/x2'))],
@@ -137,7 +145,7 @@ describe('the record of real lamps', { tags: 'linux' }, () => {
 
   test('follows a renamed intersection of hardware without files', async () => {
     await leaveDarkAndLatched({ custom: {} });
-    expectMoved(await start({ custom: {}, id: 'x2', port: 7001 }), 2);
+    expectMoved(await start({ custom: {}, id: 'x2', port: 7001, state: 'other' }), 2);
   });
 
   test('follows the pins into another wiring directory', async () => {
@@ -252,7 +260,7 @@ describe('the record of real lamps', { tags: 'linux' }, () => {
 
   test('latches its lamps only if it can be written nowhere', async () => {
     expect((await start({ isHomeWritable: false })).latch.read()).toBeUndefined();
-    const record = await start({ custom: {}, name: 'city', isHomeWritable: false });
+    const record = await start({ custom: {}, latch: 'fixed', isHomeWritable: false });
     expect(record.latch.read()).toMatch(/cannot be written/);
   });
 });
