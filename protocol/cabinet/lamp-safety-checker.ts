@@ -84,7 +84,8 @@ export interface SafetyChecker {
  * @param intersections - The intersections to check. An observation of any other intersection is
  * reported as a violation.
  * @param options - `statedRulesOnly` omits the rules that a file need not state: green after
- * red-amber, the yellow traps that the movements show, and clearance between groups that yield to each other.
+ * red-amber, the yellow traps that the movements show, and clearance between groups that yield to
+ * each other.
  * @returns A checker that has seen no observations yet.
  * @example
  * ```ts

@@ -33,8 +33,7 @@ export const createUnstatedTrapChecks = (
   const paths = vehicles.flatMap(listPaths);
   const farSide = findFarSide(intersection, paths);
   const nearSide = farSide === 'l' ? 'r' : 'l';
-  const isOneJunction =
-    new Set(paths.map((one) => one.approach)).size <= ONE_JUNCTION_APPROACHES_MAX;
+  const isOneJunction = hasOneJunction(paths);
   const faces = new Map(sharedFacesOf(intersection));
   const pathsOf = (id: string, direction: string) =>
     paths.filter((one) => one.group === id && one.direction === direction);
@@ -48,6 +47,12 @@ export const createUnstatedTrapChecks = (
   /** Returns whether the turn waits for the other group on every green, or on a permissive one. */
   const classify = (turn: string, other: string): 'circular' | 'permissive' | undefined => {
     const own = pathsOf(turn, farSide);
+    const isSideStreet =
+      includesPair(yields, other, turn) &&
+      !includesPair(yields, turn, other) &&
+      pathsOf(other, farSide).length === 0 &&
+      pathsOf(other, 's').some(({ exit }) => own.every(({ approach }) => approach !== exit));
+    if (isSideStreet) return undefined;
     if (own.some((one) => pathsOf(other, 's').some((through) => crosses(one, through))))
       return 'circular';
     const isMerging = own.some((one) => pathsOf(other, nearSide).some((near) => merges(one, near)));
@@ -78,6 +83,17 @@ export const createUnstatedTrapChecks = (
         ...(face && face !== oncoming ? [createTrapCheck(face, oncoming, { greens: 'all' })] : []),
       ];
     }),
+  );
+};
+
+/** A street that traffic leaves by and arrives on joins two junctions, unless it is two-way. */
+const hasOneJunction = (paths: readonly Path[]): boolean => {
+  const approaches = new Set(paths.map(({ approach }) => approach));
+  const onward = paths.filter(({ exit }) => approaches.has(exit));
+  const isTwoWay = ({ approach, exit }: Path) =>
+    onward.some((back) => back.approach === exit && back.exit === approach);
+  return (
+    approaches.size <= ONE_JUNCTION_APPROACHES_MAX && (onward.length === 0 || onward.some(isTwoWay))
   );
 };
 

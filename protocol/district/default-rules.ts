@@ -62,18 +62,13 @@ export const findUnenforcedRules = (intersection: Intersection): UnenforcedRule[
       const runsBeside = (lit: string[]) => lit.includes(turn) && lit.includes(oncoming);
       return nodes[turn] !== nodes[oncoming] && all.map(greenGroupsOf).some(runsBeside);
     })
-    .map(
-      ({ turn, oncoming, isCircular }): UnenforcedRule => ({
-        code: 'unstatedOpposing',
-        pair: [turn, oncoming],
-        path: ['yields'],
-        message: `a failing node can end the permissive green of ${turn} while ${oncoming} stays green (yellow trap); ${
-          isCircular
-            ? 'give both to one node'
-            : `list ${JSON.stringify([turn, oncoming])} in opposing and give both to one node, or list it also in yellowTraps to accept the trap`
-        }`,
-      }),
-    );
+    .map(({ turn, oncoming, isCircular }): UnenforcedRule => {
+      const remedy = isCircular
+        ? 'give both to one node'
+        : `list ${JSON.stringify([turn, oncoming])} in opposing and give both to one node, or list it also in yellowTraps to accept the trap`;
+      const message = `a failing node can end the permissive green of ${turn} while ${oncoming} stays green (yellow trap); ${remedy}`;
+      return { code: 'unstatedOpposing', pair: [turn, oncoming], path: ['yields'], message };
+    });
   const walks = listCrossingPairs(intersection).flatMap((pair): UnenforcedRule[] => {
     const g = groups.findIndex(({ id }) => id === pair[1]);
     if (groups[g]?.leadingIntervalS !== undefined) return [];

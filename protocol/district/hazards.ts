@@ -10,11 +10,13 @@ import type { Problem } from '../assert.ts';
 import { findConflictingFlashes, findUnlistedConflicts } from './conflict-warnings.ts';
 import { findUnenforcedRules } from './default-rules.ts';
 import type { Intersection, NumberedIntersection } from './district.ts';
+import { inferDrivingSide } from './near-side-turns.ts';
 import { restoreLabels } from './numbers.ts';
 import type { Plan } from './plan.ts';
 import { lacksConflicts, minAmberSOf, minGreenSOf } from './plausibility-warnings.ts';
 import type { District } from './resolved-district.ts';
 import { findSequenceWarnings } from './sequence-limit.ts';
+import { hasPair } from './signal-rules.ts';
 import { findAmberWarnings, findCrossingWarnings, findFirstOpponent } from './timing-warnings.ts';
 import { findUnacceptedTraps, isListedByLaw } from './yellow-traps.ts';
 
@@ -105,12 +107,17 @@ const findConflicts = (intersection: NumberedIntersection): Hazard[] =>
 const findYellowTraps = (intersection: NumberedIntersection, plans: readonly Plan[]): Hazard[] =>
   findUnacceptedTraps(intersection, plans).map(([turn, oncoming]) => {
     const isByLaw = isListedByLaw(intersection, [turn, oncoming]);
-    const move = isByLaw ? `make the green of ${turn} permissive, ` : '';
+    const isListed = hasPair(intersection.yields, turn, oncoming);
+    const move = isListed ? '' : `make the green of ${turn} permissive, `;
+    const side =
+      (intersection.drivingSide ?? inferDrivingSide(intersection))
+        ? ''
+        : '; if traffic drives on the left, state "drivingSide": "left" instead';
     return {
       code: 'yellowTrap',
       subject: [turn, oncoming],
       path: [isByLaw ? 'yieldsByLaw' : intersection.opposing ? 'opposing' : 'yields'],
-      message: `the permissive green of ${turn} can end while the oncoming ${oncoming} stays green (yellow trap); ${move}list ${JSON.stringify([turn, oncoming])} in yields and opposing, and also in yellowTraps to accept the trap`,
+      message: `the permissive green of ${turn} can end while the oncoming ${oncoming} stays green (yellow trap); ${move}list ${JSON.stringify([turn, oncoming])} in yields and opposing, and also in yellowTraps to accept the trap${side}`,
     };
   });
 

@@ -86,14 +86,35 @@ const APPROACHES_MAX = 4;
 
 /** Returns a test for whether two routes run at one junction, as far as the streets tell. */
 export const createJunctionTest = (layout: Pick<Intersection, 'groups'>) => {
-  const junctions = findJunctions(listDirectedRoutes(layout));
+  const all = listDirectedRoutes(layout);
+  const junctions = findJunctions(all);
+  // An exit that is also an approach links two junctions, unless a name stands for both directions.
+  const links = new Set(all.map(({ from, to }) => `${streetOf(from)} ${streetOf(to)}`));
+  const isJoined =
+    junctions.size > APPROACHES_MAX ||
+    (all.some(({ to }) => junctions.has(streetOf(to))) &&
+      !all.some(({ from, to }) => links.has(`${streetOf(to)} ${streetOf(from)}`)));
   const { routes, isEstimated } = recoverGeometry(layout);
   const named = new Map(routes.map(({ from, junction }) => [streetOf(from), junction]));
   return (...pair: [Route, Route]): boolean => {
     const [a, b] = pair.map(({ from }) => streetOf(from)) as [string, string];
-    if (junctions.size <= APPROACHES_MAX || junctions.get(a) === junctions.get(b)) return true;
+    if (!isJoined || junctions.get(a) === junctions.get(b)) return true;
     return !isEstimated && named.has(a) && named.get(a) === named.get(b);
   };
+};
+
+/** Two approaches are opposite if their bearings differ by more than this. */
+const OPPOSITE_DEG = 135;
+
+/** True if the names show that `through` comes from the opposite approach of `turn`. */
+export const isOpposite = (layout: Pick<Intersection, 'groups'>, turn: Route, through: Route) => {
+  const [a, b] = [turn, through].map(
+    ({ from }) => recoverGeometry(layout).routes.find((one) => one.from === from)?.entryDeg,
+  );
+  const isPlaced = a !== undefined && b !== undefined;
+  return (
+    streetOf(through.to) === streetOf(turn.from) || (isPlaced && angleDeg(a, b) > OPPOSITE_DEG)
+  );
 };
 
 export const recoverGeometry = ({ groups }: Pick<Intersection, 'groups'>): Geometry =>

@@ -6,7 +6,7 @@
  * The movements decide, however the file lists a pair: in `opposing`, in `yields`, in `yieldsByLaw`
  * or not at all. A far-side turn waits for the oncoming near-side turn into the same street, and for
  * every through movement of its junction that may be green beside it and leaves by another street.
- * That needs no bearings, because any such movement that is not oncoming is a conflict.
+ * That needs no bearings, because any other such movement is a conflict, or gives way itself.
  *
  * The safety checker finds its pairs with code of its own (`protocol/cabinet/trap-checks.ts`).
  */
@@ -19,7 +19,12 @@ import type {
   NumberedIntersection,
   Stage,
 } from './district.ts';
-import { createJunctionTest, listDirectedRoutes, type Route } from './movement-geometry.ts';
+import {
+  createJunctionTest,
+  isOpposite,
+  listDirectedRoutes,
+  type Route,
+} from './movement-geometry.ts';
 import { findNearSidePairs, inferDrivingSide } from './near-side-turns.ts';
 import { streetOf } from './queries.ts';
 import { circularPairsOf } from './shared-faces.ts';
@@ -92,6 +97,17 @@ const deriveTurns = (layout: Layout, side: DrivingSide): PermittedTurn[] => {
   const [farSide, nearSide] = side === 'right' ? ['l', 'r'] : ['r', 'l'];
   const going = (letter: string) => routes.filter((one) => one.direction?.toLowerCase() === letter);
   const [farTurns, throughs, nearTurns] = [going(farSide), going('s'), going(nearSide)];
+  // The through traffic of a side street can have a permissive green, on which it gives way itself.
+  const givesWay = ({ group }: Route, turn: Route) => {
+    const own = throughs.filter((one) => one.group === group);
+    return (
+      yields(group.id, turn.group.id) &&
+      !yields(turn.group.id, group.id) &&
+      own.length > 0 &&
+      !own.some((through) => isOpposite(layout, turn, through)) &&
+      !farTurns.some((one) => one.group === group)
+    );
+  };
   const listMeetings = (others: readonly Route[], meets: (turn: Route, other: Route) => boolean) =>
     farTurns.flatMap((turn) =>
       others
@@ -99,6 +115,7 @@ const deriveTurns = (layout: Layout, side: DrivingSide): PermittedTurn[] => {
           (other) => other.group !== turn.group && streetOf(other.from) !== streetOf(turn.from),
         )
         .filter((other) => meets(turn, other) && allows(turn.group.id, true, other.group.id, true))
+        .filter((other) => !givesWay(other, turn))
         .map((other) => {
           const isCircular = allows(turn.group.id, false, other.group.id, true);
           return toTurn(layout, [turn.group.id, other.group.id], isCircular);

@@ -61,8 +61,8 @@ export class Cabinet {
   readonly #onDisobeyed: CabinetOptions['onDisobeyed'];
   readonly #commands = new LampCommandChecker();
   /**
-   * A late command, a suspension or a restart leaves the node with an outdated view of the lamps. It has
-   * caught up once the driver has accepted a sequence, and has then started a green.
+   * A late command, a suspension or a restart leaves the node with an outdated view of the lamps.
+   * It has caught up once the driver has accepted a sequence, and has then started a green.
    */
   #view: 'current' | 'outdated' | 'accepted' = 'current';
   #shown: Lamps = {};

@@ -171,6 +171,7 @@ export const convertLight = (
   const description = {
     position: [roundToHundredths(x), roundToHundredths(y)] as [number, number],
     ...(keepsProgram && { control: 'fixed' as const }),
+    ...(drivingSideOf(light) === 'left' && { drivingSide: 'left' as const }),
     ...allRules,
     ...relations,
     ...(yellowTraps.length > 0 && { yellowTraps }),

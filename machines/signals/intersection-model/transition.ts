@@ -184,8 +184,8 @@ interface EndOrder {
 }
 
 /**
- * A permitted turn ends after its oncoming green, and a permissive one before its through signal turns red. An
- * overlap's arrow ends no later than its parent.
+ * A permitted turn ends after its oncoming green, and a permissive one before its through signal
+ * turns red. An overlap's arrow ends no later than its parent.
  */
 const findEndOrders = (change: Change): EndOrder[] => [
   ...[...change.ending].flatMap((second) =>

@@ -2,21 +2,8 @@
 import { expect, test } from 'vitest';
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
 import { createSafetyChecker } from '../../../protocol/cabinet/lamp-safety-checker.ts';
-import type { Group, NumberedIntersection } from '../../../protocol/district/district.ts';
-
-/** Each movement is `from to direction`. The direction may be missing. */
-const createGroup = (id: string, movements: readonly string[]): Group => ({
-  id,
-  kind: 'vehicle',
-  minGreenS: 5,
-  maxGreenS: 30,
-  amberS: 3,
-  redClearanceS: 1,
-  movements: movements.map((text, link) => {
-    const [from = '', to = '', direction] = text.split(' ');
-    return { link, from, to, ...(direction && { direction }) };
-  }),
-});
+import type { NumberedIntersection } from '../../../protocol/district/district.ts';
+import { createGroup } from './moving-group.ts';
 
 /** Ends the green of `turn` two seconds before that of `other`. */
 const findsTrap = (turn: string[], other: string[], edit: Partial<NumberedIntersection>) => {
@@ -65,6 +52,7 @@ test.each<[string, string[], string[], Partial<NumberedIntersection>]>([
   ['a left turn in left-hand traffic', LEFT, ONCOMING, { drivingSide: 'left' }],
   ['a turn that merges with through traffic', ['N E l'], ['W E s'], {}],
   ['an arrow beside the oncoming right turn', ['N E_1 l'], ['S E_0 r'], {}],
+  ['through traffic at the next junction', ['a b s', 'a c l'], ['b d s'], {}],
   ['an accepted trap', LEFT, ONCOMING, { yields: PAIR, opposing: PAIR, yellowTraps: PAIR }],
 ])('it does not report %s', (_, turn, other, edit) => {
   expect(findsTrap(turn, other, edit)).toEqual([]);
