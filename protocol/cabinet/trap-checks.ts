@@ -91,6 +91,7 @@ const hasOneJunction = (paths: readonly Path[]): boolean => {
   const approaches = new Set(paths.map(({ approach }) => approach));
   const onward = paths.filter(({ exit }) => approaches.has(exit));
   const isTwoWay = ({ approach, exit }: Path) =>
+    findCompassDirection(approach, exit) !== undefined ||
     onward.some((back) => back.approach === exit && back.exit === approach);
   return (
     approaches.size <= ONE_JUNCTION_APPROACHES_MAX && (onward.length === 0 || onward.some(isTwoWay))
