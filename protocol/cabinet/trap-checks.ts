@@ -10,7 +10,7 @@ import { sharedFacesOf } from '../district/shared-faces.ts';
 import type { GroupHistory } from './lamp-history.ts';
 import { createTrapCheck, type LampCheck } from './turn-checks.ts';
 
-type Described = Intersection & Pick<NumberedIntersection, 'drivingSide'>;
+type Described = Intersection & Pick<NumberedIntersection, 'drivingSide' | 'yieldsByLaw'>;
 
 interface Path {
   readonly group: string;
@@ -19,6 +19,7 @@ interface Path {
   readonly lane: number;
   /** `s`, `l`, `r` or `t`. */
   readonly direction: string | undefined;
+  readonly isHalfTurn: boolean;
 }
 
 /** With more approaches, a signal may control several junctions. */
@@ -28,9 +29,10 @@ export const createUnstatedTrapChecks = (
   intersection: Described,
   histories: ReadonlyMap<string, GroupHistory>,
 ): LampCheck[] => {
-  const { groups, yields, opposing, yellowTraps = [] } = intersection;
+  const { groups, yields, opposing, yellowTraps = [], yieldsByLaw = [] } = intersection;
   const vehicles = groups.filter(({ kind }) => kind === 'vehicle');
-  const paths = vehicles.flatMap(listPaths);
+  const traffic = groups.filter(({ kind }) => kind !== 'pedestrian');
+  const paths = traffic.flatMap(listPaths);
   const farSide = findFarSide(intersection, paths);
   const nearSide = farSide === 'l' ? 'r' : 'l';
   const isOneJunction = hasOneJunction(paths);
@@ -39,10 +41,20 @@ export const createUnstatedTrapChecks = (
     paths.filter((one) => one.group === id && one.direction === direction);
   const merges = (turn: Path, other: Path) =>
     other.direction === nearSide && other.exit === turn.exit && other.approach !== turn.approach;
-  const crosses = (turn: Path, through: Path) =>
-    through.approach !== turn.approach &&
-    through.exit !== turn.exit &&
-    (isOneJunction || paths.some((one) => one.approach === through.approach && merges(turn, one)));
+  const isOncoming = (turn: Path, other: Path): boolean => {
+    if (other.approach === turn.approach) return false;
+    const approach = paths.filter((one) => one.approach === other.approach);
+    if (other.isHalfTurn && approach.every(({ direction }) => direction !== 's'))
+      return other.exit === turn.approach && other.approach !== turn.exit;
+    if (other.direction !== 's') return false;
+    if (turn.direction === 't') return other.exit === turn.exit;
+    return (
+      other.exit !== turn.exit &&
+      (isOneJunction ||
+        includesPair(yieldsByLaw, turn.group, other.group) ||
+        approach.some((one) => merges(turn, one)))
+    );
+  };
 
   /** Returns whether the turn waits for the other group on every green, or on a permissive one. */
   const classify = (turn: string, other: string): 'circular' | 'permissive' | undefined => {
@@ -51,10 +63,14 @@ export const createUnstatedTrapChecks = (
       includesPair(yields, other, turn) &&
       !includesPair(yields, turn, other) &&
       pathsOf(other, farSide).length === 0 &&
-      pathsOf(other, 's').some(({ exit }) => own.every(({ approach }) => approach !== exit));
+      pathsOf(other, 's').some(({ exit }) =>
+        paths.every((one) => one.group !== turn || one.approach !== exit),
+      );
     if (isSideStreet) return undefined;
-    if (own.some((one) => pathsOf(other, 's').some((through) => crosses(one, through))))
-      return 'circular';
+    const others = paths.filter(({ group }) => group === other);
+    const turns = [...own, ...pathsOf(turn, 't')];
+    if (turns.some((one) => others.some((path) => isOncoming(one, path)))) return 'circular';
+    if (!vehicles.some(({ id }) => id === other)) return undefined;
     const isMerging = own.some((one) => pathsOf(other, nearSide).some((near) => merges(one, near)));
     if (isMerging && pathsOf(turn, 's').length + pathsOf(turn, nearSide).length > 0)
       return 'circular';
@@ -67,7 +83,7 @@ export const createUnstatedTrapChecks = (
   };
 
   return vehicles.flatMap(({ id: turn }) =>
-    vehicles.flatMap(({ id: other }) => {
+    traffic.flatMap(({ id: other }) => {
       const isStated = includesPair([...(opposing ?? []), ...yellowTraps], turn, other);
       const kind =
         turn === other || includesPair(yellowTraps, turn, other)
@@ -89,13 +105,13 @@ export const createUnstatedTrapChecks = (
 /** A street that traffic leaves by and arrives on joins two junctions, unless it is two-way. */
 const hasOneJunction = (paths: readonly Path[]): boolean => {
   const approaches = new Set(paths.map(({ approach }) => approach));
-  const onward = paths.filter(({ exit }) => approaches.has(exit));
+  const onward = paths.filter(({ approach, exit }) => exit !== approach && approaches.has(exit));
   const isTwoWay = ({ approach, exit }: Path) =>
     findCompassDirection(approach, exit) !== undefined ||
     onward.some((back) => back.approach === exit && back.exit === approach);
-  return (
-    approaches.size <= ONE_JUNCTION_APPROACHES_MAX && (onward.length === 0 || onward.some(isTwoWay))
-  );
+  const junctions = new Set([...approaches].map((street) => street.split('.').slice(0, -1).join()));
+  if (onward.some(isTwoWay)) return junctions.size === 1;
+  return approaches.size <= ONE_JUNCTION_APPROACHES_MAX && onward.length === 0;
 };
 
 const includesPair = (pairs: readonly (readonly string[])[], a: string, b: string): boolean =>
@@ -109,7 +125,10 @@ const listPaths = ({ id, movements = [] }: Group): Path[] =>
       approach,
       exit,
       lane: Number(from.slice(approach.length + 1) || Number.NaN),
-      direction: direction?.toLowerCase() ?? findCompassDirection(approach, exit),
+      direction: /^([slrLRt]$|left|right|straight)/.test(direction ?? '')
+        ? direction?.charAt(0).toLowerCase()
+        : findCompassDirection(approach, exit),
+      isHalfTurn: direction === 'L' || direction === 'R',
     };
   });
 
@@ -124,27 +143,41 @@ const findCompassDirection = (approach: string, exit: string): string | undefine
 };
 
 /** Returns the direction of the turns that cross oncoming traffic. Lanes count from the kerb. */
-const findFarSide = ({ drivingSide, opposing, yields }: Described, paths: readonly Path[]) => {
+const findFarSide = (intersection: Described, paths: readonly Path[]) => {
+  const { drivingSide, opposing, yields, conflicts, yieldsByLaw = [], stages } = intersection;
   if (drivingSide) return drivingSide === 'right' ? 'l' : 'r';
-  const [lefts = [], rights = []] = ['l', 'r'].map((letter) =>
-    paths.filter(({ direction }) => direction === letter),
-  );
-  const countYielding = (turns: readonly Path[]) =>
-    turns.filter((turn) =>
+  const throughs = paths.filter(({ direction }) => direction === 's');
+  const meetsThrough = (turn: Path, isListed: (through: string) => boolean) =>
+    throughs.some(
+      ({ group, approach, exit }) =>
+        approach !== turn.approach && exit !== turn.exit && isListed(group),
+    );
+  const runsBeside = (turn: Path, id: string) =>
+    stages.some(({ green, permissive = [] }) => {
+      const lit = [...green, ...permissive];
+      return (
+        lit.includes(id) &&
+        throughs.some((one) => one.approach === turn.approach && lit.includes(one.group))
+      );
+    });
+  const isConflict = (a: string, b: string) =>
+    includesPair(conflicts, a, b) || includesPair(conflicts, b, a);
+  // The first of these signs that the two directions show unequally decides.
+  const signs: ((turn: Path) => boolean)[] = [
+    (turn) => meetsThrough(turn, (id) => includesPair(opposing ?? yields, turn.group, id)),
+    (turn) =>
       paths.some(
-        ({ group, direction, approach, exit }) =>
-          direction === 's' &&
-          approach !== turn.approach &&
-          exit !== turn.exit &&
-          includesPair(opposing ?? yields, turn.group, group),
+        (one) =>
+          one.approach === turn.approach &&
+          one.lane < turn.lane &&
+          ['l', 'r'].includes(one.direction ?? '') &&
+          one.direction !== turn.direction,
       ),
-    ).length;
-  const countOuter = (turns: readonly Path[], others: readonly Path[]) =>
-    turns.filter((turn) =>
-      others.some((one) => one.approach === turn.approach && one.lane < turn.lane),
-    ).length;
-  const balance =
-    countYielding(lefts) - countYielding(rights) ||
-    countOuter(lefts, rights) - countOuter(rights, lefts);
+    (turn) => meetsThrough(turn, (id) => isConflict(turn.group, id) && runsBeside(turn, id)),
+    (turn) => meetsThrough(turn, (id) => includesPair(yieldsByLaw, turn.group, id)),
+  ];
+  const count = (direction: string, shows: (turn: Path) => boolean) =>
+    paths.filter((one) => one.direction === direction && shows(one)).length;
+  const balance = signs.map((shows) => count('l', shows) - count('r', shows)).find(Boolean) ?? 0;
   return balance < 0 ? 'r' : 'l';
 };

@@ -13,6 +13,7 @@ import {
   clockwiseDeg,
   type Geometry,
   inferSide,
+  listDirectedRoutes,
   listRoutes,
   type PlacedCrossing,
   type PlacedRoute,
@@ -58,7 +59,7 @@ export const findUnlistedConflicts = (
   return left.length < right.length ? left : right;
 };
 
-/** Warns of signal groups that may flash amber together, although their through movements cross. */
+/** Warns of signal groups that may flash amber together, although their roads cross. */
 export const findConflictingFlashes = (
   intersection: NumberedIntersection,
 ): (TimingWarning & { readonly pair: GroupPair })[] => {
@@ -66,13 +67,34 @@ export const findConflictingFlashes = (
   const ambers = groups.filter((group) => DISPLAY_FIELDS.some((field) => group[field] === 'amber'));
   if (flashYields.length === 0 && ambers.length < 2) return [];
   const { routes, isEstimated } = recoverGeometry(intersection);
+  const directed = listDirectedRoutes(intersection);
+  const isThrough = ({ direction = '' }: Route) => ['s', 'L', 'R'].includes(direction);
   const throughsOf = (id: string) =>
-    routes.filter(
-      ({ group, direction, entryDeg, exitDeg }) =>
-        group.id === id && (direction ? direction === 's' : angleDeg(entryDeg, exitDeg) === 180),
+    routes.filter((route) =>
+      directed.some(
+        (one) =>
+          one.group.id === id && one.from === route.from && one.to === route.to && isThrough(one),
+      ),
     );
   const isCrossing = ([a, b]: [PlacedRoute, PlacedRoute]) =>
-    cross(a, b, drivingSide) && !(isEstimated && isDoubtful(a, b, drivingSide));
+    cross(a, b, drivingSide) &&
+    !(isEstimated && isDoubtful(a, b, drivingSide)) &&
+    angleDeg(a.entryDeg, b.entryDeg) < 180;
+  // A road also crosses one that its traffic turns into. A slip lane only joins that road.
+  const turnsInto = (id: string, other: string) => {
+    const own = directed.filter(({ group }) => group.id === id);
+    return (
+      new Set(own.map(({ direction }) => direction)).size > 1 &&
+      combine(own, directed).some(
+        ([turn, through]) =>
+          through.group.id === other &&
+          through.direction === 's' &&
+          ['l', 'r'].includes(turn.direction ?? '') &&
+          streetOf(turn.to) === streetOf(through.to) &&
+          streetOf(turn.from) !== streetOf(through.from),
+      )
+    );
+  };
   const showsAmber = (group: Group, field: DisplayField) =>
     (field === 'faultDisplay' ? (group.faultDisplay ?? group.flash) : group[field]) === 'amber';
   const listed = flashYields.map((pair, p) => ({
@@ -90,7 +112,12 @@ export const findConflictingFlashes = (
       remedy: '',
     }));
   return [...listed, ...shown]
-    .filter(({ pair: [a, b] }) => combine(throughsOf(a), throughsOf(b)).some(isCrossing))
+    .filter(
+      ({ pair: [a, b] }) =>
+        combine(throughsOf(a), throughsOf(b)).some(isCrossing) ||
+        turnsInto(a, b) ||
+        turnsInto(b, a),
+    )
     .map(({ pair, path, remedy }) => ({
       code: 'conflictingFlash',
       pair,

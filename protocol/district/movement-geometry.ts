@@ -71,13 +71,19 @@ export const listRoutes = (groups: readonly Group[]): Route[] =>
     (group.movements ?? []).map(({ from, to, direction }) => ({ group, from, to, direction })),
   );
 
-/** Returns the routes of vehicles. One that states no direction gets that of its bearings. */
+const DIRECTION_WORDS = new Map(
+  Object.entries({ left: 'l', straight: 's', through: 's', right: 'r' }),
+);
+
+/** Returns the routes of all traffic but pedestrians. Bearings replace a missing or unknown direction. */
 export const listDirectedRoutes = ({ groups }: Pick<Intersection, 'groups'>): Route[] =>
-  listRoutes(groups.filter(({ kind }) => kind === 'vehicle')).map((route) => {
+  listRoutes(groups.filter(({ kind }) => kind !== 'pedestrian')).map((route) => {
+    const { direction: stated = '' } = route;
+    if (TURN_DEG.has(stated)) return route;
     const [entry, exit] = [parseArm(route.from), parseArm(route.to)];
-    if (route.direction !== undefined || !entry || !exit) return route;
-    const turnDeg = clockwiseDeg(entry.bearingDeg, exit.bearingDeg);
-    const direction = turnDeg === 0 ? 't' : turnDeg === 180 ? 's' : turnDeg < 180 ? 'l' : 'r';
+    const turnDeg = entry && exit && clockwiseDeg(entry.bearingDeg, exit.bearingDeg);
+    const measured = turnDeg === undefined ? undefined : 'tllLsRrr'.charAt(turnDeg / SECTOR_DEG);
+    const direction = DIRECTION_WORDS.get(stated.toLowerCase()) ?? measured;
     return { ...route, direction };
   });
 
@@ -90,16 +96,19 @@ export const createJunctionTest = (layout: Pick<Intersection, 'groups'>) => {
   const junctions = findJunctions(all);
   // An exit that is also an approach links two junctions, unless a name stands for both directions.
   const links = new Set(all.map(({ from, to }) => `${streetOf(from)} ${streetOf(to)}`));
+  const isTwoWay = all.some(
+    ({ from, to }) =>
+      streetOf(from) !== streetOf(to) && links.has(`${streetOf(to)} ${streetOf(from)}`),
+  );
   const isJoined =
-    junctions.size > APPROACHES_MAX ||
-    (all.some(({ to }) => junctions.has(streetOf(to))) &&
-      !all.some(({ from, to }) => links.has(`${streetOf(to)} ${streetOf(from)}`)));
+    !isTwoWay &&
+    (junctions.size > APPROACHES_MAX || all.some(({ to }) => junctions.has(streetOf(to))));
   const { routes, isEstimated } = recoverGeometry(layout);
-  const named = new Map(routes.map(({ from, junction }) => [streetOf(from), junction]));
+  const named = new Map(isEstimated ? [] : routes.map((one) => [streetOf(one.from), one.junction]));
   return (...pair: [Route, Route]): boolean => {
     const [a, b] = pair.map(({ from }) => streetOf(from)) as [string, string];
-    if (!isJoined || junctions.get(a) === junctions.get(b)) return true;
-    return !isEstimated && named.has(a) && named.get(a) === named.get(b);
+    if (named.has(a) && named.has(b)) return named.get(a) === named.get(b);
+    return !isJoined || junctions.get(a) === junctions.get(b);
   };
 };
 

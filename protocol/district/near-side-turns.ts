@@ -13,13 +13,25 @@ export type TurnLayout = Pick<
   Intersection,
   'groups' | 'conflicts' | 'yields' | 'opposing' | 'stages' | 'adaptiveStages'
 > &
-  Pick<NumberedIntersection, 'drivingSide'>;
+  Pick<NumberedIntersection, 'drivingSide' | 'yieldsByLaw'>;
 
 const listTurns = ({ movements = [] }: Group, side: DrivingSide) =>
   movements.filter(({ direction }) => direction?.toLowerCase() === side.charAt(0));
 
-export const findDrivingSide = (layout: TurnLayout): DrivingSide =>
-  layout.drivingSide ?? inferDrivingSide(layout) ?? 'right';
+/** Returns the side that a file states or shows. A turn that yields by law is the last evidence. */
+export const findDrivingSide = (layout: TurnLayout): DrivingSide => {
+  const { groups, yieldsByLaw: yields = [] } = layout;
+  const opposing = [...opposingPairsOf({ groups, yields })].map(([a, b]): [string, string] => [
+    a,
+    b,
+  ]);
+  return (
+    layout.drivingSide ??
+    inferDrivingSide(layout) ??
+    inferDrivingSide({ ...layout, opposing }) ??
+    'right'
+  );
+};
 
 /**
  * `drivingSide` is not part of the description that nodes get. The turns that wait for oncoming

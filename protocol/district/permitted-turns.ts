@@ -45,7 +45,7 @@ export interface PermittedTurn {
   readonly isAccepted: boolean;
 }
 
-type Layout = Intersection & Pick<NumberedIntersection, 'drivingSide'>;
+type Layout = Intersection & Pick<NumberedIntersection, 'drivingSide' | 'yieldsByLaw'>;
 
 /**
  * Lists the permitted turns of an intersection. The description that nodes get lacks `drivingSide`.
@@ -93,10 +93,24 @@ const mergeTurns = (turns: readonly PermittedTurn[]): PermittedTurn[] =>
 const deriveTurns = (layout: Layout, side: DrivingSide): PermittedTurn[] => {
   const { allows, yields } = conflictsOf(layout);
   const routes = listDirectedRoutes(layout);
-  const isSameJunction = createJunctionTest(layout);
+  const { yieldsByLaw = [] } = layout;
+  const isAtOneJunction = createJunctionTest(layout);
+  const isSameJunction = (a: Route, b: Route) =>
+    isAtOneJunction(a, b) || hasPair(yieldsByLaw, a.group.id, b.group.id);
   const [farSide, nearSide] = side === 'right' ? ['l', 'r'] : ['r', 'l'];
-  const going = (letter: string) => routes.filter((one) => one.direction?.toLowerCase() === letter);
-  const [farTurns, throughs, nearTurns] = [going(farSide), going('s'), going(nearSide)];
+  const going = (...letters: string[]) =>
+    routes.filter(
+      ({ group, direction = '' }) =>
+        group.kind === 'vehicle' && letters.includes(direction.toLowerCase()),
+    );
+  const [farTurns, nearTurns] = [going(farSide, 't'), going(nearSide)];
+  const throughs = routes.filter(({ direction }) => direction === 's');
+  // Where the main road bends, its traffic makes half a turn.
+  const bends = routes.filter(
+    ({ from, direction }) =>
+      (direction === 'L' || direction === 'R') &&
+      throughs.every((one) => streetOf(one.from) !== streetOf(from)),
+  );
   // The through traffic of a side street can have a permissive green, on which it gives way itself.
   const givesWay = ({ group }: Route, turn: Route) => {
     const own = throughs.filter((one) => one.group === group);
@@ -105,7 +119,7 @@ const deriveTurns = (layout: Layout, side: DrivingSide): PermittedTurn[] => {
       !yields(turn.group.id, group.id) &&
       own.length > 0 &&
       !own.some((through) => isOpposite(layout, turn, through)) &&
-      !farTurns.some((one) => one.group === group)
+      !going(farSide).some((one) => one.group === group)
     );
   };
   const listMeetings = (others: readonly Route[], meets: (turn: Route, other: Route) => boolean) =>
@@ -122,15 +136,25 @@ const deriveTurns = (layout: Layout, side: DrivingSide): PermittedTurn[] => {
         }),
     );
   const merges = (turn: Route, other: Route) => streetOf(turn.to) === streetOf(other.to);
-  const crossing = listMeetings(throughs, (a, b) => !merges(a, b) && isSameJunction(a, b));
+  const crossing = [
+    // A U-turn merges with the oncoming traffic, and any other turn crosses it.
+    ...listMeetings(
+      throughs,
+      (a, b) => merges(a, b) === (a.direction === 't') && isSameJunction(a, b),
+    ),
+    ...listMeetings(
+      bends,
+      (a, b) => streetOf(b.to) === streetOf(a.from) && streetOf(b.from) !== streetOf(a.to),
+    ),
+  ];
   // A green arrow may run beside the oncoming near-side turn if the two enter different lanes.
   const hasArrow = (id: Group['id']) =>
     !crossing.some(({ turn, isCircular }) => turn === id && isCircular) &&
     [...throughs, ...nearTurns].every(({ group }) => group.id !== id);
   return [
     ...crossing,
-    ...listMeetings(nearTurns, merges).filter(({ turn, oncoming, isCircular }) =>
-      isCircular ? !hasArrow(turn) : yields(turn, oncoming),
+    ...listMeetings(nearTurns, (a, b) => a.direction !== 't' && merges(a, b)).filter(
+      ({ turn, oncoming, isCircular }) => (isCircular ? !hasArrow(turn) : yields(turn, oncoming)),
     ),
     ...findNearSidePairs({ ...layout, drivingSide: side }).map((pair) =>
       toTurn(layout, pair, false),

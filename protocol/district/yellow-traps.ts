@@ -19,7 +19,11 @@ export const findUnacceptedTraps = (
   plans: readonly Plan[],
 ): GroupPair[] => {
   const { id, opposing = [], stages, adaptiveStages = [] } = intersection;
-  const { drivingSide = findDrivingSide(intersection), ...description } = intersection;
+  const {
+    drivingSide = findDrivingSide(intersection),
+    yieldsByLaw: _,
+    ...description
+  } = intersection;
   const planOrders = plans
     .flatMap((plan) => plan.intersections.filter((planned) => planned.id === id))
     .map((planned) => resolvePlanStages(intersection, planned) ?? []);
@@ -27,14 +31,14 @@ export const findUnacceptedTraps = (
   const known = listPermittedTurns(description);
   const faces = sharedFacesOf(intersection);
   const lit = [...stages, ...adaptiveStages].map(greenGroupsOf);
-  return listPermittedTurns({ ...description, drivingSide })
+  return listPermittedTurns({ ...intersection, drivingSide })
     .filter((rule) => {
       const { turn, oncoming, isAccepted } = rule;
       const isDecided =
         hasPair(opposing, turn, oncoming) ||
         faces.some(([head, through]) => through === turn && hasPair(listed, head, oncoming));
       if (isAccepted || isDecided) return false;
-      // A controller that infers the other driving side does not know the pair.
+      // Nodes receive neither `drivingSide` nor `yieldsByLaw`, so they miss a pair that only those show.
       const isUnguarded =
         !known.some((one) => one.turn === turn && one.oncoming === oncoming) &&
         lit.some((groups) => groups.includes(turn) && groups.includes(oncoming));

@@ -7,11 +7,12 @@ import { createDriver, type Driver } from '../../cabinet/driver.ts';
 import { CabinetInputs } from '../../cabinet/inputs.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
 import { DRIVER_FEATURES } from '../../protocol/cabinet/driver-features.ts';
-import { isGreen, type Lamp, type Lamps } from '../../protocol/cabinet/lamp.ts';
+import { isGreen, isOutOfService, type Lamp, type Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { LampsInput } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import { parseRefusalCode } from '../../protocol/cabinet/latch-refusal.ts';
 import { isNewerSequence, type LastSequence } from '../../protocol/cluster/incarnation.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
+import { isShared } from '../../protocol/district/queries.ts';
 import { LampCommandChecker } from '../checks/lamp-command-checker.ts';
 import type { HostClock } from './simulated-host.ts';
 
@@ -56,6 +57,7 @@ export class Cabinet {
   readonly #clock: HostClock;
   readonly #driver: Driver;
   readonly #intersection: string;
+  readonly #isShared: boolean;
   readonly #inputs: CabinetInputs;
   readonly #onLampsChanged: CabinetOptions['onLampsChanged'];
   readonly #onDisobeyed: CabinetOptions['onDisobeyed'];
@@ -78,6 +80,7 @@ export class Cabinet {
     this.#onDisobeyed = onDisobeyed;
     this.#clock = clock;
     this.#intersection = intersection.id;
+    this.#isShared = isShared(intersection);
     this.#inputs = new CabinetInputs({
       intersection,
       clock,
@@ -208,6 +211,8 @@ export class Cabinet {
       (id) => isGreen(lamps[id]) && !isGreen(this.#shown[id]),
     );
     if (hasStarted && !altered && this.#view === 'accepted') this.#view = 'current';
+    // The nodes of a shared intersection leave it to each driver to time its exit from flash.
+    if (this.#isShared && Object.values(lamps).some(isOutOfService)) this.#view = 'outdated';
     this.#shown = lamps;
   }
 

@@ -160,6 +160,31 @@ describe('a hazard counts until the file accepts that very pair or value', () =>
       {},
       ['conflictingFlash north west'],
     ],
+    [
+      'a side road without compass names that turns into the main road, in flashYields',
+      {
+        flashYields: [['north', 'west']],
+        conflicts: [...CONFLICTS, ['left', 'west']],
+        stages: [
+          { id: 'main', green: ['west', 'east'] },
+          { id: 'left', green: ['left'] },
+          SIDE,
+          WALK,
+        ],
+      },
+      {
+        west: vehicles('west', 'a', 'b', 's'),
+        east: vehicles('east', 'c', 'd', 's'),
+        left: vehicles('left', 'a', 'e', 'l'),
+        north: {
+          movements: [
+            { link: 0, from: 'f_0', to: 'd-exit_0', direction: 'r' },
+            { link: 1, from: 'f_1', to: 'b-exit_0', direction: 'l' },
+          ],
+        },
+      },
+      ['conflictingFlash north west'],
+    ],
     ['a turn and its oncoming traffic in flashYields', { flashYields: [LEFT] }, {}, []],
     [
       'crossing roads that flash amber because one yields',
