@@ -145,6 +145,8 @@ test('the tutorial leads to a crossing that serves its button, also after a rebo
   };
   // A reboot into a kernel that numbers the pins differently. The pins and the inputs start late.
   createPins(571);
+  // The services run as another user, who does not share the state directory of the trial.
+  await run(`export XDG_STATE_HOME=${relocate('/var/lib')}/greenwave/.local/state`);
   await run(`${readSetting('lamps')} > rebooted.log 2>&1 &`);
   await vi.waitFor(async () => expect(await run('cat rebooted.log')).toContain('is missing'), WAIT);
   const directory = readSetting('pins', 'WorkingDirectory');
