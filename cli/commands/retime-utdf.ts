@@ -21,6 +21,7 @@ import { relativeSchemaPath, toDistrictOutput } from '../../runtime/files/distri
 import { identifyFile } from '../../runtime/files/file-identity.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import {
+  assertNotMisdirected,
   assertReplaceable,
   type ForceOption,
   isReplaceable,
@@ -32,6 +33,7 @@ import {
   makeWritableFolder,
   withWriteErrors,
 } from '../../runtime/files/system-errors.ts';
+import { planPage } from '../../studies/report/page.ts';
 import type { CycleRange } from '../../studies/retime-sumo/timing.ts';
 import { buildAnalysisSheet } from '../../studies/retime-synchro/output/analysis-sheet.ts';
 import { renderUtdfReport } from '../../studies/retime-synchro/output/report.ts';
@@ -136,7 +138,7 @@ export const runUtdfRetiming = async (
     command: listArguments(file, options),
   });
   writeOutputFiles(
-    [...outputs, buildSheet(objection), { path: files.report, contents: report, kind: 'report' }],
+    [...outputs, buildSheet(objection), { ...planPage(files.report), contents: report }],
     options,
   );
   const text = options.json
@@ -199,6 +201,7 @@ const prepareFiles = (file: string, { output, report, counts = [] }: UtdfRetimeO
     }
     taken.add(identifyFile(path));
   }
+  assertNotMisdirected(planPage(files.report));
   return files;
 };
 

@@ -6,6 +6,7 @@ import { existsSync, statSync } from 'node:fs';
 import type { Command } from 'commander';
 import { identifyFile } from '../../runtime/files/file-identity.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { protectInputs } from '../../runtime/files/protected-inputs.ts';
 import { listArgumentSlots, listOptionSlots } from './slots.ts';
 
 const OUTPUT_FLAGS = ['--output', '--report'];
@@ -31,12 +32,17 @@ const listInputs = (command: Command): string[] =>
     ...listOptionSlots(command).map(({ label }) => readOption(command, label)),
   ]);
 
-/** Throws an `OperatorError` if an output option names a file that the command reads. */
+/**
+ * Throws an `OperatorError` if an output option names a file that the command reads. The files in
+ * an output directory are not known yet, so `writeOutputFiles` checks those.
+ */
 export const rejectReplacedInput = (command: Command): void => {
+  const inputs = listInputs(command);
+  protectInputs(inputs);
   for (const flag of OUTPUT_FLAGS) {
     const [output] = listRegularFiles([readOption(command, flag)]);
     if (output === undefined) continue;
-    const input = listInputs(command).find((one) => identifyFile(one) === identifyFile(output));
+    const input = inputs.find((one) => identifyFile(one) === identifyFile(output));
     if (input !== undefined)
       throw new OperatorError(`${flag} would replace the input ${input}; choose another path`);
   }
@@ -44,7 +50,7 @@ export const rejectReplacedInput = (command: Command): void => {
 
 /**
  * Throws an `OperatorError` if a report would replace a file of any known kind, such as a network.
- * A report needs no `--force`, so nothing else would catch a wrong path.
+ * This names the mistake before the command starts its work.
  */
 export const rejectMisdirectedOutput = async (command: Command): Promise<void> => {
   for (const flag of REPORT_FLAGS) {

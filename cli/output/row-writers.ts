@@ -2,6 +2,7 @@
  * Writers for the result rows of `greenwave measures`: one file per measure, or standard output.
  */
 import { join } from 'node:path';
+import { ignoreErrors } from '../../protocol/ignore-errors.ts';
 import { writeOutputFiles } from '../../runtime/files/output-file.ts';
 import { OutputSpool } from '../../runtime/files/output-spool.ts';
 import { makeWritableFolder } from '../../runtime/files/system-errors.ts';
@@ -16,6 +17,14 @@ export interface RowWriter {
   readonly end: () => void;
 }
 
+/** True if a text begins with the header of the measure, or with one of its rows in JSON. */
+const isTableOf = (measure: MeasureInfo, head: string): boolean => {
+  const [line = ''] = head.split(/\r?\n/, 1);
+  const keys = ignoreErrors(() => Object.keys(JSON.parse(line))) ?? [];
+  const isJsonRow = keys.length > 0 && keys.every((key) => measure.columns.includes(key));
+  return isJsonRow || line === formatCsvHeader(measure);
+};
+
 /** Writes one file per measure. A CSV file always has a header line, even if the measure has no rows. */
 export const createFileWriter = (
   folder: string,
@@ -25,7 +34,8 @@ export const createFileWriter = (
   makeWritableFolder(folder);
   const openSpool = (measure: MeasureInfo): OutputSpool => {
     const path = join(folder, `${measure.name}.${isJson ? 'jsonl' : 'csv'}`);
-    const spool = new OutputSpool({ path, kind: 'report' });
+    const isEarlierReport = (head: string) => isTableOf(measure, head);
+    const spool = new OutputSpool({ path, kind: 'report', isEarlierReport });
     if (!isJson) spool.append(`${formatCsvHeader(measure)}\n`);
     return spool;
   };

@@ -7,8 +7,8 @@ import { OperatorError } from './operator-error.ts';
 const HEAD_BYTES = 65_536;
 const PEM_KEY = /^-----BEGIN [A-Z ]*PRIVATE KEY-----/m;
 
-/** Reading a pipe or a device could block. */
-const readHead = (file: string): string | undefined => {
+/** Returns the start of a regular file. Reading a pipe or a device could block. */
+export const readHead = (file: string): string | undefined => {
   if (!statSync(file).isFile()) return undefined;
   const fd = openSync(file, 'r');
   try {

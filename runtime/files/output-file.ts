@@ -1,7 +1,8 @@
 /**
  * The only way to write a file that a user has asked for. People edit results, so a file with other
  * content is replaced only with `--force`, unless its `kind` exempts it. All files of a command are
- * checked before the first is written, so that a refusal leaves no mixture of two runs.
+ * checked before the first is written, so that a refusal leaves no mixture of two runs. Even with
+ * `--force`, no output replaces a key or an input, and a report replaces only an earlier report.
  *
  * Repeating a command must need no option, so a protected output must not contain the time of the run.
  */
@@ -9,8 +10,9 @@ import { closeSync, mkdirSync, openSync, readSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { replacePrivateFilesSync } from '../../cabinet/host/durable-file.ts';
 import { type Contents, listChunks, replaceContents } from './file-replacement.ts';
-import { assertNoKey } from './key-protection.ts';
+import { assertNoKey, readHead } from './key-protection.ts';
 import { OperatorError } from './operator-error.ts';
+import { isProtectedInput } from './protected-inputs.ts';
 import { withWriteErrors } from './system-errors.ts';
 
 export interface PlannedFile {
@@ -18,10 +20,12 @@ export interface PlannedFile {
   /** Contents that are not known yet count as different. */
   readonly contents?: Contents;
   /**
-   * A `report` is only read, and a `generated test` follows its machine, so both are always replaced.
+   * A `report` is only read, and a `generated test` follows its machine, so neither needs `--force`.
    * A `log` may grow: it replaces a file that holds its beginning.
    */
   readonly kind?: 'report' | 'generated test' | 'log' | undefined;
+  /** Recognises an earlier version of a `report` by its start. The report replaces nothing else. */
+  readonly isEarlierReport?: (head: string) => boolean;
 }
 
 export interface OutputFile extends PlannedFile {
@@ -68,6 +72,20 @@ const wouldLoseContent = ({ path, contents, kind }: PlannedFile): boolean =>
     return kind === 'log' ? length < stats.size : length !== stats.size;
   });
 
+/** Throws an `OperatorError` if the output would replace a file that `--force` does not release. */
+export const assertNotMisdirected = (file: PlannedFile): void => {
+  const { path, kind, isEarlierReport } = file;
+  assertNoKey(path);
+  const isInput = withWriteErrors(path, () => isProtectedInput(path));
+  if ((!isInput && kind !== 'report') || !wouldLoseContent({ ...file, kind: undefined })) return;
+  if (isInput)
+    throw new OperatorError(`${path} is an input of this command; choose another output path`);
+  if (!isEarlierReport?.(withWriteErrors(path, () => readHead(path)) ?? ''))
+    throw new OperatorError(
+      `${path} exists, and is not an earlier report of this kind; choose another output path`,
+    );
+};
+
 export const isReplaceable = (files: readonly PlannedFile[], { force }: ForceOption): boolean =>
   force === true || !files.some(wouldLoseContent);
 
@@ -76,7 +94,7 @@ export const isReplaceable = (files: readonly PlannedFile[], { force }: ForceOpt
  * work, with what is known by then.
  */
 export const assertReplaceable = (files: readonly PlannedFile[], { force }: ForceOption): void => {
-  for (const { path } of files) assertNoKey(path);
+  for (const file of files) assertNotMisdirected(file);
   const paths = force ? [] : files.filter(wouldLoseContent).map(({ path }) => path);
   if (paths.length === 0) return;
   const unlisted = paths.length - LISTED_FILES_MAX;

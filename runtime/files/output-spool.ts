@@ -6,6 +6,7 @@ import { randomUUID } from 'node:crypto';
 import { appendFileSync, closeSync, openSync, readSync, unlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import {
+  assertNotMisdirected,
   assertReplaceable,
   type ForceOption,
   isReplaceable,
@@ -27,8 +28,9 @@ export class OutputSpool {
   #buffer = '';
   #byteLength = 0;
 
-  /** Throws an `OperatorError` if the output is not writable. */
+  /** Throws an `OperatorError` if the output is not writable, or must never replace its file. */
   constructor(target: Omit<PlannedFile, 'contents'>, options: ForceOption = {}) {
+    assertNotMisdirected(target);
     this.#target = target;
     this.#mustMatch = !isReplaceable([target], options);
     this.#fd = withWriteErrors(target.path, () => {

@@ -33,6 +33,7 @@ import {
   type VehicleSnapshot,
 } from '../drive/recording.ts';
 import { type Approach, renderPurdueSvg } from './purdue-diagram.ts';
+import { isSvgDocument } from './svg.ts';
 import {
   type DirectionData,
   MARGIN_M,
@@ -102,7 +103,9 @@ export const drawDiagrams = async (
       ]
     : [['purdue.svg', drawBusiestPurdue(recording, district, options)] as const];
   const outputs = files.map(([name, contents]) => ({ path: join(folder, name), contents }));
-  writeOutputFiles(outputs.map((output) => ({ ...output, kind: 'report' })));
+  writeOutputFiles(
+    outputs.map((output) => ({ ...output, kind: 'report', isEarlierReport: isSvgDocument })),
+  );
   return outputs.map(({ path }) => path);
 };
 

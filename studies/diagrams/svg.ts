@@ -115,6 +115,10 @@ export interface SvgDocument {
   readonly subtitle: string;
 }
 
+/** True if a text begins like a result of `renderSvgDocument`. */
+export const isSvgDocument = (head: string): boolean =>
+  /^<svg [^>]*role="img">\n<title>.*<\/style><rect [^>]*class="paper"/s.test(head);
+
 /** Renders a complete SVG document. The title and subtitle occupy the top 60 pixels. */
 export const renderSvgDocument = (
   { width, height, title, subtitle }: SvgDocument,

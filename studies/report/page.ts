@@ -1,5 +1,6 @@
 /** The frame of every report: one HTML page without scripts or references to other resources. */
 
+import type { PlannedFile } from '../../runtime/files/output-file.ts';
 import { quoteForShell } from '../../runtime/io/child-processes.ts';
 import { VERSION } from '../../runtime/version.ts';
 import { html, type Markup, trusted } from './html.ts';
@@ -20,6 +21,16 @@ interface Page {
   readonly command: readonly string[];
   readonly programs: string;
 }
+
+/** Matches the start of what `renderPage` returns. */
+const PAGE_START = /^<!doctype html>.*<p class="byline">[^<]*\. Greenwave \d/s;
+
+/** Declares an output as a page, which may replace an earlier one. */
+export const planPage = (path: string): PlannedFile => ({
+  path,
+  kind: 'report',
+  isEarlierReport: (head) => PAGE_START.test(head),
+});
 
 export const renderPage = (page: Page): string => {
   const { title, kind, byline, firstPage, style = '', body, command, programs } = page;

@@ -24,7 +24,7 @@ import {
 import { type Content, html, type Markup, row, table, trusted } from './html.ts';
 import { renderLosers, renderServiceLevels } from './intersection-section.ts';
 import { renderMovements } from './movement-section.ts';
-import { renderPage } from './page.ts';
+import { planPage, renderPage } from './page.ts';
 import {
   countViolations,
   delayOf,
@@ -39,9 +39,8 @@ import type { Condition, Report, Study } from './study.ts';
 import { describeVerdict } from './verdict.ts';
 
 export const toReportOutput = (path: string, report: Report): OutputFile => ({
-  path,
+  ...planPage(path),
   contents: renderReport(report),
-  kind: 'report',
 });
 
 /** One comparison of a report. `id` is its anchor. */

@@ -6,7 +6,7 @@ import { assert } from '../../protocol/assert.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { formatList } from '../../protocol/list-text.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { writeOutputFiles } from '../../runtime/files/output-file.ts';
+import { assertNotMisdirected, writeOutputFiles } from '../../runtime/files/output-file.ts';
 import { assertWritableFile } from '../../runtime/files/system-errors.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
@@ -26,6 +26,7 @@ import {
   listCaveats,
   nameConfiguration,
 } from '../report/control-text.ts';
+import { planPage } from '../report/page.ts';
 import { toReportOutput } from '../report/report.ts';
 import type { Study, Variant } from '../report/study.ts';
 import { describeScenario, describeSimulator } from '../report/study-inputs.ts';
@@ -47,6 +48,7 @@ export const runReportedStudy = async (plan: ReportedStudy): Promise<StudyRows> 
   const { report, seeds } = plan;
   if (report === undefined) return runStudy(plan);
   assertWritableFile(report);
+  assertNotMisdirected(planPage(report));
   const configurationsOf = (file: string) => withReference(plan.configurationsOf(file));
   const scenarios: PreparedScenario[] = [];
   for (const file of plan.files) {

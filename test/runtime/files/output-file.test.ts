@@ -11,9 +11,10 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { writeOutputFiles } from '../../../runtime/files/output-file.ts';
 import { OutputSpool } from '../../../runtime/files/output-spool.ts';
+import { protectInputs } from '../../../runtime/files/protected-inputs.ts';
 import { temporaryFolder } from '../../cabinet/quick-district.ts';
 
 const createFile = (text: string): string => {
@@ -22,15 +23,17 @@ const createFile = (text: string): string => {
   return path;
 };
 
+const isEarlierReport = (head: string) => head.startsWith('one');
+
 test.each([
   [undefined, '', 'one two'],
   [undefined, 'one two', 'one two'],
   ['log', 'one', 'one two'],
-  ['report', 'edited', 'one two'],
+  ['report', 'one 2wo', 'one two'],
   ['generated test', 'edited', 'one two'],
 ] as const)('an output of the kind %s replaces %j with %j', (kind, earlier, contents) => {
   const path = createFile(earlier);
-  writeOutputFiles([{ path, contents, kind }]);
+  writeOutputFiles([{ path, contents, kind, isEarlierReport }]);
   expect(readFileSync(path, 'utf8')).toBe(contents);
 });
 
@@ -49,6 +52,25 @@ test.each([
   writeOutputFiles(files, { force: true });
   expect(readFileSync(path, 'utf8')).toBe('one two');
 });
+
+test('a report replaces no file of another kind, even by force', () => {
+  const path = createFile('notes');
+  const report = { path, contents: 'one', kind: 'report', isEarlierReport } as const;
+  expect(() => writeOutputFiles([report], { force: true })).toThrow('is not an earlier report');
+  expect(readFileSync(path, 'utf8')).toBe('notes');
+});
+
+test.each([undefined, 'report', 'generated test', 'log'] as const)(
+  'an output of the kind %s replaces no input, even by force',
+  (kind) => {
+    const path = createFile('one');
+    protectInputs([path]);
+    onTestFinished(() => protectInputs([]));
+    const output = { path, contents: 'one two', kind, isEarlierReport };
+    expect(() => writeOutputFiles([output], { force: true })).toThrow(`${path} is an input`);
+    expect(readFileSync(path, 'utf8')).toBe('one');
+  },
+);
 
 test('a spooled output can be repeated, and is refused as soon as it differs', () => {
   const path = createFile('');

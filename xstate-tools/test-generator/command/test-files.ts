@@ -3,6 +3,7 @@
  * nothing to disk.
  */
 
+import { ignoreErrors } from '../../../protocol/ignore-errors.ts';
 import { type GeneratedFiles, readOrEmpty } from '../../../runtime/files/generated-files.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import type { Coverage } from '../coverage.ts';
@@ -115,13 +116,12 @@ export const serialiseCoverage = (
 export const readCoverageFile = (file: string): { machine: string }[] => {
   const text = readOrEmpty(file);
   if (text === '') return [];
-  try {
-    return JSON.parse(text) as { machine: string }[];
-  } catch {
-    throw new OperatorError(
-      `${file} exists but is not a coverage file; remove it or specify another file`,
-    );
-  }
+  const entries: unknown = ignoreErrors(() => JSON.parse(text));
+  if (Array.isArray(entries) && entries.every((entry) => typeof entry?.machine === 'string'))
+    return entries;
+  throw new OperatorError(
+    `${file} exists but is not a coverage file; remove it or specify another file`,
+  );
 };
 
 /**
