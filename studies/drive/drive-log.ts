@@ -18,8 +18,10 @@ import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import {
+  assertNotMisdirected,
   assertReplaceable,
   type ForceOption,
+  isReplaceable,
   type OutputFile,
   writeOutputFiles,
 } from '../../runtime/files/output-file.ts';
@@ -51,8 +53,12 @@ export class DriveLog {
     const contents = DETECTORS_HEADER + rows.join('');
     this.#detectors = { path: join(folder, 'detectors.csv'), contents };
     this.#options = options;
-    assertReplaceable([this.#detectors], options);
-    this.#spool = new OutputSpool({ path: join(folder, 'events.csv') }, options);
+    const events = { path: join(folder, 'events.csv') };
+    // The events are not known yet, but `--force` would replace them too, so a refusal names both.
+    if (!isReplaceable([this.#detectors], options))
+      assertReplaceable([this.#detectors, events], options);
+    assertNotMisdirected(this.#detectors);
+    this.#spool = new OutputSpool(events, options);
     this.#spool.append(CSV_HEADER);
     this.#events = createStudyEvents(district, numbersOf(district));
     this.#nodes = new Map(intersections.map((one) => [one.id, nodesOf(one)]));

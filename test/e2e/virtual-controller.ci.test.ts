@@ -51,6 +51,14 @@ it.skipIf(isMissing('snmpset'))(
   },
 );
 
+it('refuses an event log that exists, and keeps it', async () => {
+  const log = sandbox.file('earlier.csv', 'earlier');
+  const controller = sandbox.start('virtual-controller', '--port', '0', '--event-log', log);
+  expect(await controller.ended()).toBe(2);
+  expect(controller.stderr).toContain(`${log} exists, and its content would be lost`);
+  expect(readFileSync(log, 'utf8')).toBe('earlier');
+});
+
 it.skipIf(isMissing('sumo') || !existsSync(TEMPE))(
   `serves every busy movement of a SUMO junction (needs sumo and ${TEMPE})`,
   async () => {

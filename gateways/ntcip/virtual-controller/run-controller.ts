@@ -1,12 +1,12 @@
 /** Runs a virtual controller in real time, with traffic, an SNMP agent and an event log file. */
-import { closeSync, mkdtempDisposableSync, openSync, writeSync } from 'node:fs';
+import { closeSync, existsSync, mkdtempDisposableSync, openSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createLocalTimeConverter } from '../../../formats/event-log/recording/local-time.ts';
 import { CSV_HEADER, formatEventsCsv } from '../../../formats/event-log/writing/csv-text.ts';
 import { writeJunction, writeTraffic } from '../../../formats/sumo/junction-scenario.ts';
-import { messageOf } from '../../../protocol/error-message.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
+import { formatWriteError } from '../../../runtime/files/system-errors.ts';
 import { type AgentOptions, startAgent } from './agent.ts';
 import type { ControllerEvent, VirtualController } from './controller.ts';
 import { createRandomTraffic } from './random-traffic.ts';
@@ -68,15 +68,18 @@ export const runController = async (
   });
 };
 
+/** A live log differs in every run, so it never replaces a file. */
 const openLog = (path: string): number => {
+  if (existsSync(path))
+    throw new OperatorError(
+      `${path} exists, and its content would be lost; choose a new file for --event-log`,
+    );
   try {
     const file = openSync(path, 'wx');
     writeSync(file, CSV_HEADER);
     return file;
   } catch (error) {
-    throw new OperatorError(
-      `cannot create ${path} (${messageOf(error)}); choose a new file for --event-log`,
-    );
+    throw new OperatorError(formatWriteError(path, error));
   }
 };
 

@@ -84,6 +84,13 @@ describe.each([
   });
 });
 
+test('a refusal names both files of an edited log', () => {
+  const folder = createFolder();
+  const files = ['detectors.csv', 'events.csv'].map((name) => join(folder, name));
+  for (const file of files) writeFileSync(file, 'edited');
+  expect(() => new DriveLog(folder, district)).toThrow(`${files.join(', ')} exist`);
+});
+
 test('the log begins with the pattern and the greens that the warm-up has left', () => {
   const [, ...lines] = readFileSync(writeLog(0, 300), 'utf8').split('\n');
   const opening = ['1,1', '131,254', '132,0'].map((event) => `2001-01-01 00:00:00.0,1,${event}`);
