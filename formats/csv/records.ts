@@ -97,8 +97,8 @@ export function* readRecords(
 
 interface RowTest {
   readonly separator: string;
-  /** True if the cells fit the columns of the table. */
-  readonly isRow: (cells: readonly string[]) => boolean;
+  /** True if the cells fit the columns of the table. `isLast` marks the record's last line. */
+  readonly isRow: (cells: readonly string[], isLast: boolean) => boolean;
   readonly createError: CreateLineError;
 }
 
@@ -112,7 +112,8 @@ export const assertSingleRow = (
 ): void => {
   if (!record.text.includes('\n')) return;
   const lines = record.text.replaceAll('"', '').split('\n').slice(1);
-  if (lines.some((line) => isRow(line.split(separator).map((cell) => cell.trim()))))
+  const rows = lines.map((line) => line.split(separator).map((cell) => cell.trim()));
+  if (rows.some((cells, k) => isRow(cells, k === rows.length - 1)))
     throw createError(record.line, describeJoin(record));
 };
 

@@ -110,8 +110,9 @@ export const readTables = (text: string, requestedPlan?: string, onLine?: Report
       table.startSection();
       tables.set(normaliseName(title), table);
     } else if (first !== '') table?.add(fields, format, record);
-    const isRow = (cells: readonly string[]) =>
-      STRUCTURE.test(cells[firstColumn] ?? '') || table?.isRow(cells, fields) === true;
+    const isRow = (cells: readonly string[], isLast: boolean) =>
+      !(normaliseName(first) === 'name' && isPartOfName(cells.slice(firstColumn), isLast)) &&
+      (STRUCTURE.test(cells[firstColumn] ?? '') || table?.isRow(cells, fields) === true);
     assertSingleRow(record, { separator, isRow, createError: createLineError });
   }
   const missing = REQUIRED_TABLES.filter((name) => !tables.has(name));
@@ -134,6 +135,20 @@ export const readTables = (text: string, requestedPlan?: string, onLine?: Report
   }
   return selectPlan(tables, { plans, plan, format });
 };
+
+/** Matches the rows of `[Links]` that hold only numbers. */
+const NUMERIC_LINK_RECORD = /^(upid|lanes|distance|speed|time|grade|median|offset|crosswalkwidth)$/;
+
+/**
+ * True if a line inside a row of street names only resembles a title or a row. A swallowed title
+ * takes its header with it, or leaves its table missing. A swallowed row of numbers has a number.
+ */
+const isPartOfName = ([name = '', , ...values]: readonly string[], isLast: boolean): boolean =>
+  name.startsWith('[')
+    ? !isLast
+    : NUMERIC_LINK_RECORD.test(normaliseName(name)) &&
+      values.some((value) => value !== '') &&
+      !values.some((value) => /^\W*\d[\d\W]*$/.test(value));
 
 function* readRows(text: string, separator: string, onLine?: ReportLine) {
   for (const records of readRecords(text, createLineError, onLine)) {

@@ -129,6 +129,15 @@ describe('a quoted value with line breaks', () => {
     expect(parseVolumeFile(text).rows.nodes).toEqual(['1', '2', '3']);
   });
 
+  test.each(['Speed,1,north', '[Lanes]\n\nRoad'])(
+    'may be a street name that ends with %j',
+    (end) => {
+      const { links } = readTables(CLEAN.replace('Alder Avenue', quote(end)));
+      expect(links.get('1')?.get('name')?.get('nb')).toBe(`Alder ${end.replaceAll('\n', ' ')}`);
+      expect(links.get('1')?.get('speed')?.get('nb')).toBe('25');
+    },
+  );
+
   test('may follow an inch mark in its row', () => {
     const text = CLEAN.replace('Alder Avenue,Alder Avenue', `12" Road,${quote('Avenue')}`);
     expect(readTables(text).links.get('1')?.get('name')?.get('sb')).toBe('Alder Avenue');
@@ -151,6 +160,10 @@ describe('two stray quotes', () => {
 
   test.each([
     ['notes beside adjacent rows', CLEAN.replace(/^(Volume|PHF),1,.*/gm, '$&,"'), 35],
+    ['a name and the next row', CLEAN.replace(/^(Name|Up ID),1,/gm, '$&",'), 18],
+    ['a name and an empty row', CLEAN.replace(/^(Name|Up ID),1,.*/gm, '$1,1,"'), 18],
+    ['a name and a title', CLEAN.replace('[Lanes]', 'Name,3,"\n[Lanes],"'), 27],
+    ['a name and a header', CLEAN.replace(/\[Lanes\]\n.*/, 'Name,3,"\n$&,"'), 27],
     ['node ids', CLEAN.replace(/^(Volume|PHF),1,/gm, '$1,",'), 35],
     ['record names', CLEAN.replace(/^(Volume|PHF),1,/gm, '",1,'), 35],
     ['coordinates', CLEAN.replace(/^(2,1300|10,-900),0/gm, '$1,"'), 8],
