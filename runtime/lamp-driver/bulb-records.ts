@@ -10,6 +10,7 @@
  * Rejected alternatives: a directory for the whole host, which needs root or is open to forgery;
  * and a link to the previous directory, which another user cannot read and its own user may delete.
  */
+import { existsSync } from 'node:fs';
 import { access, constants, lstat, readdir, realpath, stat, statfs } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import type { AnyHardware } from '../../cabinet/hardware/hardware.ts';
@@ -172,7 +173,8 @@ const readRecords = async (place: Place, lamps: RealLamps): Promise<FoundRecord[
 
 /**
  * In order of precedence: the record is that of the same bulbs; it is the driver's own, but names other
- * outputs; or nothing identifies its bulbs, and its intersection has left the district file.
+ * outputs; or nothing identifies its bulbs, and its intersection has left the district file or its
+ * wiring directory is gone.
  */
 type Match = 'same' | 'inherited' | 'renamed';
 
@@ -189,7 +191,8 @@ const matchRecord = async (
   // Without outputs to compare, the id decides, unless the wiring directories are known to differ.
   const wiring = await readWiringFolder(found);
   const hasSameWiring = found.isCopy || wiring === (await resolveLinks(hardware.folder));
-  if (wiring !== undefined && !hasSameWiring) return otherwise;
+  if (wiring !== undefined && !hasSameWiring)
+    return otherwise ?? (hasSameId && !existsSync(wiring) ? 'renamed' : undefined);
   if (hasSameId) return 'same';
   const isGone = !district.intersections.some(({ id }) => id === found.intersection);
   return isGone && hasSameWiring ? 'renamed' : undefined;

@@ -198,6 +198,7 @@ describe('the record of real lamps', { tags: 'linux' }, () => {
   describe('as 0.11.0 wrote it', () => {
     const writeOld = async (cabinet: Cabinet = {}) => {
       const { home } = locate(cabinet);
+      mkdirSync(path('bulbs'));
       writeFileSync(locateDescription(home, 'x1', '.commands'), JSON.stringify(DARK));
       writeFileSync(
         locateDescription(home, 'x1', '.start'),
@@ -223,6 +224,12 @@ describe('the record of real lamps', { tags: 'linux' }, () => {
       await writeOld({ latch: 'latch' });
       chmodSync(path('latch.descriptions'), 0o700);
       expectMoved(await start({ state: 'other' }));
+    });
+
+    test('is found after its wiring directory has moved', async () => {
+      await writeOld();
+      renameSync(path('bulbs'), path('moved'));
+      expectMoved(await start({ bulbs: 'moved', name: 'city' }));
     });
 
     test('does not pass to other bulbs', async () => {
