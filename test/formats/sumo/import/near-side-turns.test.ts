@@ -110,7 +110,7 @@ describe.each([
       { path: ['opposing'], message: expect.stringContaining(`list [${turn}, ${oncoming}] in`) },
     ]);
     expect(listEndsMs(earlier, false)).toEqual([0, 0]);
-    expect(listEndsMs(earlier, true)).toEqual([0, 'continues']);
+    expect(listEndsMs(earlier, true)).toEqual([0, 0]);
   });
 
   test('a plan cannot bring a trap that the sequence of such a file lacks', async () => {

@@ -32,11 +32,12 @@ import {
   type LampChange,
   requiredIntergreenMs,
 } from '../../../../simulation/timing-check/rules-oracle.ts';
+import { sized } from '../../../size.ts';
 import { seeded } from '../../../transport/seeded-random.ts';
 import { pick, type Random } from '../../any-intersection.ts';
 import { randomIntersection } from '../signal-control/random-intersection.ts';
 
-const SEEDS = Number(process.env['SEEDS'] ?? 25);
+const SEEDS = sized(25, 500);
 const CHANGES = 16;
 const FAR_MS = 10_000_000;
 const ROUNDING_MS = 1;
