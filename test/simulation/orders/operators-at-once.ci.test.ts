@@ -7,7 +7,7 @@ import { type Replica, tentativeState } from '../../../machines/cluster/consensu
 import { withSuspended } from '../../../machines/district/commands/overrides.ts';
 import type { Context as Phases } from '../../../machines/signals/signal-control/phases-context.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
-import { OperatorError } from '../../../runtime/files/operator-error.ts';
+import { OperatorError, RefusalError } from '../../../runtime/files/operator-error.ts';
 import type { Committed, DistrictClient } from '../../../runtime/operator/district-client.ts';
 import { DistrictSession } from '../../../runtime/operator/district-session.ts';
 import { submitOrder } from '../../../runtime/operator/order-submission.ts';
@@ -32,7 +32,9 @@ const openSession = ({ city, leader }: District, user: string, stale: State) => 
       hasSent = true;
       city.node(leader()).submit({ ...command, by: { user } } as Command, (result) => {
         if (result.outcome === 'committed') resolve({ ...result, ms: 0 });
-        else reject(new OperatorError('problems' in result ? result.problems.join() : 'unknown'));
+        else if ('problems' in result)
+          reject(new RefusalError(result.problems.join(), result.code));
+        else reject(new OperatorError('unknown'));
       });
     });
   const client = {
