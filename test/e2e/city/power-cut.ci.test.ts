@@ -82,10 +82,12 @@ describe.skipIf(!hasNats('power cut tests')).concurrent('a leaf', () => {
 
   test('whose permissions prevent a sequence gap stores chunks, with a warning', async (context) => {
     const { city, append, expectChunks, warnings } = await openCity(context);
-    const user = '{ user: u, password: p, permissions: { publish: { deny: "greenwave_gap.>" } } }';
-    await city.start(
-      'leaf',
-      (text) => `${text}authorization { users: [${user}] }\nno_auth_user: u\n`,
+    const permissions = 'permissions: { publish: { deny: "greenwave_gap.>" } }';
+    await city.start('leaf', (text) =>
+      text.replace(
+        /^authorization \{ (.*) \}$/m,
+        `authorization { users: [{ $1, ${permissions} }] }`,
+      ),
     );
     await append(2);
     await expectChunks('leaf', [1, 2]);

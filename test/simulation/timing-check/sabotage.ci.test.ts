@@ -44,7 +44,11 @@ test.each<[string, Sabotage, SiteName, RegExp]>([
   ],
   [
     'a turn is trapped in left-hand traffic',
-    edit('protocol/district/signal-rules.ts', 'turnsRightAcross(turn, oncoming)', 'false'),
+    {
+      // The controller also finds the pair in the movements.
+      ...edit('protocol/district/signal-rules.ts', 'turnsRightAcross(turn, oncoming)', 'false'),
+      also: edit('protocol/district/permitted-turns.ts', '[...stated, ...derived]', 'stated'),
+    },
     'tJunction',
     /^yellow trap/,
   ],

@@ -44,7 +44,7 @@ describe.each(allMachines)('the machine $name', (subject) => {
 });
 
 test('the example table in test/README.md is taken from a generated test', () => {
-  const [, shown = 'nothing'] = /```ts\n([\s\S]*?)```/.exec(read('test/README.md')) ?? [];
+  const [, shown = 'nothing'] = /```ts\n(given[\s\S]*?)```/.exec(read('test/README.md')) ?? [];
   expect(read(`${FOLDER}/lease.test.ts`)).toContain(shown);
 });
 
