@@ -47,3 +47,17 @@ test('the right turn goes on if nobody turns left into its street', () => {
 test('the configured sequence keeps no trap that the file has not accepted', () => {
   expect(listEnding('l', true)).toEqual(['N', 'N-r', 'S']);
 });
+
+test('oncoming traffic starts only after the amber of a turn whose end is already scheduled', () => {
+  const intersection = fromStages(
+    [
+      vehicles('S', { amberS: 4, movements: [move(0, 'S', 'N', 's'), move(1, 'S', 'W', 'l')] }),
+      vehicles('N', { movements: [move(2, 'N', 'S', 's')] }),
+    ],
+    { stages: ['S+N'] },
+  );
+  const ending = { lamp: 'green', fromMs: -60_000, untilMs: 10_000, sinceMs: -60_000 } as const;
+  const wanted = { id: 'north', green: ['N'] };
+  const { times } = transition(intersection, { S: [ending], N: [] }, wanted, { atMs: 0 });
+  expect(times['N']).toMatchObject([{ fromMs: 14_000 }]);
+});
