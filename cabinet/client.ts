@@ -26,8 +26,8 @@ import {
 } from '../protocol/cabinet/lamp-driver-lines.ts';
 import { ClockComparison, type ClockOffset } from './clock-comparison.ts';
 import { readSocketLines } from './host/lines.ts';
-import type { SocketAddress } from './host/local-socket.ts';
-import { connectLocal } from './host/local-socket.ts';
+import type { SocketAddress } from '../platform/local-socket.ts';
+import { connectLocal } from '../platform/local-socket.ts';
 import { KeySender } from './key-transfer.ts';
 
 const MIN_RETRY_DELAY_MS = 50;

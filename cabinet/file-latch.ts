@@ -5,7 +5,7 @@
  */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { removeDurably, replaceFile } from './host/durable-file.ts';
+import { removeDurably, replaceFile } from '../platform/durable-file.ts';
 
 /** Returns the path of an intersection's latch file. */
 export const latchFile = (folder: string, intersection: string): string =>

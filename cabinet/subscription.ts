@@ -11,7 +11,7 @@ import {
   serialiseLampLine,
 } from '../protocol/cabinet/lamp-driver-lines.ts';
 import { readSocketLines } from './host/lines.ts';
-import { connectLocal } from './host/local-socket.ts';
+import { connectLocal } from '../platform/local-socket.ts';
 
 /** A driver that leaves this much unread is disconnected. */
 const UNREAD_BYTES_MAX = 16_384;

@@ -6,7 +6,7 @@
 import { isatty } from 'node:tty';
 import { Command, CommanderError } from 'commander';
 import { ConfigError } from '../protocol/assert.ts';
-import { redirectDistrictWarnings } from '../runtime/files/district-warnings.ts';
+import { redirectDistrictWarnings } from '../runtime/district/files/district-warnings.ts';
 import { OperatorError, UnknownOutcomeError } from '../runtime/files/operator-error.ts';
 import { formatSystemError } from '../runtime/files/system-errors.ts';
 import { closeLog, printError } from '../runtime/io/live-output.ts';

@@ -16,6 +16,7 @@ export const SOURCE_FOLDERS = [
   'gateways',
   'library',
   'machines',
+  'platform',
   'protocol',
   'runtime',
   'simulation',

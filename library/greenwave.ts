@@ -17,8 +17,8 @@
 
 export type { Clock, Suspension, WatchSuspension } from '../actors/bus/clock.ts';
 export { realClock } from '../actors/bus/clock.ts';
-export type { LampHandlers, LampPort, OpenLamps } from '../actors/io/lamps.ts';
-export type { OpenSensors, SensorListener, SensorPort } from '../actors/io/sensors.ts';
+export type { LampHandlers, LampPort, OpenLamps } from '../actors/district/io/lamps.ts';
+export type { OpenSensors, SensorListener, SensorPort } from '../actors/district/io/sensors.ts';
 export type { Batch, Store } from '../actors/io/storage.ts';
 export { volatileStore } from '../actors/io/storage.ts';
 export type {
@@ -26,15 +26,15 @@ export type {
   NodeOptions,
   Reading,
   SurveyOptions,
-} from '../actors/node/node-types.ts';
+} from '../actors/district/node/node-types.ts';
 export type { Answer } from '../actors/requests/request-client.ts';
 export type { JoinClusterOptions } from '../runtime/cluster-member/join-cluster.ts';
 export { joinCluster } from '../runtime/cluster-member/join-cluster.ts';
-export { createNode } from '../runtime/create-node.ts';
-export { readDistrict } from '../runtime/files/district-file.ts';
+export { createNode } from '../runtime/district/create-node.ts';
+export { readDistrict } from '../runtime/district/files/district-file.ts';
 export { OperatorError } from '../runtime/files/operator-error.ts';
 export type { RunningNode } from '../runtime/host/node-host.ts';
-export { runNode } from '../runtime/host/run-node.ts';
+export { runNode } from '../runtime/district/host/run-node.ts';
 export type { ExitReason, RunNodeOptions } from '../runtime/host/run-node-options.ts';
 export { newIncarnation, newStoreId } from '../runtime/store/level-store.ts';
 export { openLevelStore } from '../runtime/store/store-opening.ts';
@@ -48,13 +48,13 @@ export type { Hardware } from '../cabinet/hardware/hardware.ts';
 export { memoryHardware } from '../cabinet/hardware/hardware.ts';
 export { checkHardware } from '../cabinet/hardware/lamp-test.ts';
 export { CabinetError, cabinetSocket, sensorSocket } from '../cabinet/host/address.ts';
-export type { SocketAddress } from '../cabinet/host/local-socket.ts';
+export type { SocketAddress } from '../platform/local-socket.ts';
 export type { Report } from '../cabinet/server.ts';
 export { printLine } from '../runtime/io/live-output.ts';
-export type { LampDriverAddress } from '../runtime/lamp-driver/lamp-driver-client.ts';
-export { lampsAt } from '../runtime/lamp-driver/lamp-driver-client.ts';
-export type { LampsOptions, RunningLamps, Shown } from '../runtime/lamp-driver/run-lamp-driver.ts';
-export { runLamps } from '../runtime/lamp-driver/run-lamp-driver.ts';
+export type { LampDriverAddress } from '../runtime/district/lamp-driver/lamp-driver-client.ts';
+export { lampsAt } from '../runtime/district/lamp-driver/lamp-driver-client.ts';
+export type { LampsOptions, RunningLamps, Shown } from '../runtime/district/lamp-driver/run-lamp-driver.ts';
+export { runLamps } from '../runtime/district/lamp-driver/run-lamp-driver.ts';
 
 // Simulation.
 
@@ -145,10 +145,10 @@ export type {
 export type { Plan } from '../protocol/district/plan.ts';
 export { intersectionOf } from '../protocol/district/queries.ts';
 export type { District } from '../protocol/district/resolved-district.ts';
-export type { Discovery, Timing } from '../protocol/district/timing.ts';
-export { discoveryDefault, lan } from '../protocol/district/timing.ts';
-export type { JournalLine } from '../protocol/journal/journal.ts';
-export type { ExpectedChange, GroupForecast } from '../protocol/signal-forecast.ts';
+export type { Discovery, Timing } from '../protocol/cluster/timing.ts';
+export { discoveryDefault, lan } from '../protocol/cluster/timing.ts';
+export type { JournalLine } from '../protocol/district/journal/journal.ts';
+export type { ExpectedChange, GroupForecast } from '../protocol/district/status/signal-forecast.ts';
 
 // Transports.
 

@@ -6,7 +6,7 @@
 
 import type { SnapshotFrom } from 'xstate';
 import type { AlarmOwner } from '../protocol/alarm-table.ts';
-import type { StatusFieldName, StatusValues } from '../protocol/cluster/status-fields.ts';
+import type { StatusFieldName, StatusValues } from '../protocol/district/events/status-fields.ts';
 import type { AnyWatcher } from './district/alarms/watcher.ts';
 import { memberWatchers } from './district/alarms/watchers.ts';
 import { statusOf } from './district/description/startup.ts';

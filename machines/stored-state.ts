@@ -36,7 +36,7 @@ export interface Stored extends StartupRecord {
   readonly isRetired?: boolean;
   /** True if the store started empty, and its node has not yet been released with a lamp driver. */
   readonly isUnused?: boolean;
-  /** Counts the changes of flash and dark orders at real lamps (`actors/io/store-version-keeper.ts`). */
+  /** Counts the changes of flash and dark orders at real lamps (`actors/district/io/store-version-keeper.ts`). */
   readonly version?: number;
 }
 

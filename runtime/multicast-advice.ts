@@ -2,7 +2,7 @@
  * Troubleshooting advice for when a node or a command finds no peers. The usual cause is a network
  * that blocks multicast although `ping` works.
  */
-import type { Discovery } from '../protocol/district/timing.ts';
+import type { Discovery } from '../protocol/cluster/timing.ts';
 import { formatAddresses, hostAddresses } from '../transport/host-addresses.ts';
 
 /**

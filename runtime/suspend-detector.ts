@@ -9,9 +9,9 @@
  * is reported only if the intervals of two checks do not overlap.
  */
 import { uptime } from 'node:os';
-import type { DriverClock } from '../cabinet/host/driver-timer.ts';
-import { hostClock } from '../cabinet/host/host-clock.ts';
-import type { TimerLag } from '../cabinet/host/process-metrics.ts';
+import type { Clock } from '../actors/bus/clock.ts';
+import { hostClock } from '../platform/host-clock.ts';
+import type { TimerLag } from '../platform/process-metrics.ts';
 
 /**
  * The threshold for reporting a clock jump. Smaller jumps accumulate until their sum exceeds it.
@@ -46,7 +46,7 @@ export const hostUptimeMs = (): number =>
  * `lateness`.
  */
 export const watchSuspension = (
-  clock: DriverClock,
+  clock: Clock,
   uptimeMs: () => number,
   report: (byMs: number) => void,
   lateness?: TimerLag,
@@ -81,7 +81,7 @@ interface Difference {
   readonly maxMs: number;
 }
 
-const measureDifference = (clock: DriverClock, uptimeMs: () => number): Difference => {
+const measureDifference = (clock: Clock, uptimeMs: () => number): Difference => {
   const beforeMs = clock.now();
   const upMs = uptimeMs();
   const afterMs = clock.now();

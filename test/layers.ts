@@ -12,7 +12,7 @@ interface Layer {
   readonly packages?: RegExp;
 }
 
-const core = ['protocol', 'machines', 'transport', 'cabinet', 'actors'];
+const core = ['protocol', 'machines', 'transport', 'platform', 'cabinet', 'actors'];
 const nodes = [...core, 'runtime', 'simulation'];
 const features = [...nodes, 'xstate-tools', 'formats', 'gateways', 'studies', 'visualizer'];
 
@@ -20,7 +20,8 @@ export const LAYERS: Record<string, Layer> = {
   protocol: { imports: [], packages: /^typebox(\/|$)/ },
   machines: { imports: ['protocol'], packages: /^xstate$/ },
   transport: { imports: ['protocol'] },
-  cabinet: { imports: ['protocol'] },
+  platform: { imports: ['protocol'] },
+  cabinet: { imports: ['protocol', 'platform'] },
   actors: {
     imports: ['protocol', 'machines'],
     ports: ['transport/transport.ts'],
@@ -94,7 +95,7 @@ export const EVENT_SCHEMAS = [
  * holds the cluster's timeouts.
  */
 export const CLUSTER_IMPORTS =
-  /^(machines\/(collections|cluster\/(consensus|keys|membership))\/|protocol\/(assert|digest|schema|typebox|district\/timing|cluster\/(cluster-name|event|incarnation|key-records|log-commands|membership-messages|messages|reason-codes|requests|required-features|timing-change))\.ts$)/;
+  /^(machines\/(collections|cluster\/(consensus|keys|membership))\/|protocol\/(assert|digest|schema|typebox|cluster\/(timing|cluster-name|event|incarnation|key-records|log-commands|membership-messages|messages|reason-codes|requests|required-features|timing-change))\.ts$)/;
 
 /** The only modules through which `machines/cluster/` reaches the district. Its README names them. */
 export const DISTRICT_PORTS = [

@@ -12,12 +12,12 @@ const sources = Object.keys(LAYERS)
 
 const SOCKETS = {
   "the user's private directory": [
-    'cabinet/host/local-socket.ts',
+    'platform/local-socket.ts',
     'cabinet/server.ts',
-    'runtime/live-feed/feed-server.ts',
-    'runtime/sockets/sensor-socket.ts',
-    'runtime/sockets/startup-socket.ts',
-    'runtime/sockets/status-socket.ts',
+    'runtime/district/live-feed/feed-server.ts',
+    'runtime/district/sockets/sensor-socket.ts',
+    'runtime/district/sockets/startup-socket.ts',
+    'runtime/district/sockets/status-socket.ts',
   ],
   "a key file or the user's keys": [
     'transport/sockets/connection.ts',
@@ -59,12 +59,12 @@ const HTTP_SERVERS = {
 /** Commands and studies write only outputs, which follow the umask. */
 const DIRECTORIES = {
   'the mode of private-folder.ts': [
-    'cabinet/host/durable-file.ts',
+    'platform/durable-file.ts',
     'cabinet/host/monitored-socket.ts',
-    'cabinet/host/private-folder.ts',
-    'runtime/crash-report.ts',
+    'platform/private-folder.ts',
+    'runtime/district/crash-report.ts',
     'runtime/files/state-folder.ts',
-    'runtime/keys/administration/key-issuing.ts',
+    'runtime/district/keys/administration/key-issuing.ts',
   ],
   'a private parent': ['runtime/store/store-copy.ts'],
   'exempt as outputs': [

@@ -7,8 +7,8 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
-import { replacePrivateFilesSync } from '../cabinet/host/durable-file.ts';
-import { toEndpoint } from '../cabinet/host/local-socket.ts';
+import { replacePrivateFilesSync } from '../platform/durable-file.ts';
+import { toEndpoint } from '../platform/local-socket.ts';
 import { readInvocation } from '../cli/options/invocation.ts';
 import { stopChild } from '../cli/up/child-process.ts';
 import { WarningCollector } from '../formats/sumo/warnings.ts';
@@ -19,7 +19,7 @@ import {
   startShellCommand,
 } from '../runtime/io/child-processes.ts';
 import { formatLocalCommand } from '../runtime/io/local-command.ts';
-import { createHardware } from '../runtime/lamp-driver/lamp-hardware.ts';
+import { createHardware } from '../runtime/district/lamp-driver/lamp-hardware.ts';
 import { Multicast } from '../transport/sockets/multicast.ts';
 import { quickCrossing, temporaryFolder } from './cabinet/quick-district.ts';
 import { ROOT, readFolder } from './source-text.ts';
@@ -66,7 +66,7 @@ test.each(['win32', 'darwin'] as const)('on %s, real pins are refused', (platfor
 
 test("on macOS, a store flushes the disk's cache before and after it confirms a write", async () => {
   const directory = temporaryFolder();
-  const durableFile = '../cabinet/host/durable-file.ts';
+  const durableFile = '../platform/durable-file.ts';
   const syncFile = vi.fn(async () => readNumber());
   usePlatform('darwin');
   vi.doMock(durableFile, () => ({ syncFile, syncDirectory: async () => {} }));

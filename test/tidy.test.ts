@@ -5,7 +5,7 @@
 import { readdirSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { lampsEvents } from '../actors/io/lamps.ts';
+import { lampsEvents } from '../actors/district/io/lamps.ts';
 import { storageEvents } from '../actors/io/storage.ts';
 import { wireEvents } from '../actors/wire/wire.ts';
 import { nodeMachines } from '../machines/node.ts';
@@ -178,7 +178,7 @@ describe('the layers', () => {
       /^(preact(\/hooks)?|@preact\/signals|xstate|elkjs\/.*|d3-(scale|selection|zoom))$/;
     // The page imports files with these parts of the runtime, which must not need Node.js.
     const isPortable = (path: string) =>
-      /^(runtime\/files\/(district-text|json-text|operator-error)|formats\/import\/imported-district)\.ts$/.test(
+      /^(runtime\/(district\/files\/district-text|files\/(json-text|operator-error))|formats\/import\/imported-district)\.ts$/.test(
         path,
       );
     const inBrowser = imports.filter(

@@ -7,7 +7,7 @@
  * the same millisecond. Recording causes increases the size of a journal by a quarter.
  */
 import type { InboundMessage } from '../../protocol/cluster/event.ts';
-import { messageId } from '../../protocol/journal/journal.ts';
+import { messageId } from '../../protocol/district/journal/journal.ts';
 
 type TracedEvent = { readonly type: string };
 

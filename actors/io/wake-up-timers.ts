@@ -7,7 +7,7 @@ import { fromCallback } from 'xstate';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
 import type { Deliver } from '../bus/bus.ts';
 import type { Clock } from '../bus/clock.ts';
-import type { HostTime } from '../bus/host-time.ts';
+import type { HostTime } from '../district/time/host-time.ts';
 
 /**
  * Creates the clock actor. A machine sets a timer with `clock.wake` and receives `clock.due` when

@@ -12,8 +12,8 @@ import {
 import { assert } from '../../protocol/assert.ts';
 import type { Clock } from '../bus/clock.ts';
 import type { Store } from '../io/storage.ts';
-import type { GreenwaveNode, NodeOptions } from './node-types.ts';
-import { type SelectAdditions, watchUnstoredOrders } from './unstored-orders.ts';
+import type { GreenwaveNode, NodeOptions } from '../district/node/node-types.ts';
+import { type SelectAdditions, watchUnstoredOrders } from '../district/node/unstored-orders.ts';
 
 /** The state that is carried over when a node restarts as a new incarnation. */
 export interface PreviousIncarnation extends RestartCause {

@@ -3,7 +3,7 @@ import { memberWatchers } from '../../machines/district/alarms/watchers.ts';
 import { memberMachine, memberMachines } from '../../machines/member.ts';
 import { assemble } from './assembly.ts';
 import type { NodeKind } from './node-kind.ts';
-import type { GreenwaveNode, NodeOptions } from './node-types.ts';
+import type { GreenwaveNode, NodeOptions } from '../district/node/node-types.ts';
 
 const MEMBER: NodeKind = {
   supervisor: memberMachine,

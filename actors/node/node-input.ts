@@ -13,9 +13,9 @@ import {
   nodesOf,
 } from '../../protocol/district/queries.ts';
 import { resolveSchedule } from '../../protocol/district/schedule.ts';
-import type { Verifier } from '../command-verification/command-verifier.ts';
-import { hasUnverifiedOrder } from '../command-verification/unverified-orders.ts';
-import type { NodeOptions } from './node-types.ts';
+import type { Verifier } from '../district/command-verification/command-verifier.ts';
+import { hasUnverifiedOrder } from '../district/command-verification/unverified-orders.ts';
+import type { NodeOptions } from '../district/node/node-types.ts';
 
 /** Covers a network that starts later than the nodes, such as radio links after a power cut. */
 const DEFAULT_EXPECT_MS = 120_000;

@@ -2,10 +2,10 @@
 import type { AnyWatcher } from '../../machines/district/alarms/watcher.ts';
 import type { GetSnapshot } from '../../machines/node.ts';
 import type { ChildMachines, Supervisor } from '../../machines/supervisor.ts';
-import type { StatusValues } from '../../protocol/cluster/status-fields.ts';
+import type { StatusValues } from '../../protocol/district/events/status-fields.ts';
 import type { ScheduleStatus } from '../../protocol/district/schedule-status.ts';
-import type { RetimingExclusion } from '../../protocol/retiming-exclusion.ts';
-import type { GroupForecast } from '../../protocol/signal-forecast.ts';
+import type { RetimingExclusion } from '../../protocol/district/status/retiming-exclusion.ts';
+import type { GroupForecast } from '../../protocol/district/status/signal-forecast.ts';
 
 export interface NodeKind {
   readonly supervisor: Supervisor;

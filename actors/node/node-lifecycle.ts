@@ -1,6 +1,6 @@
 /** A node's lifecycle: start, graceful stop, kill, failure and restart requests. */
 import type { Emitted } from '../../protocol/cluster/event.ts';
-import type { GreenwaveNode } from './node-types.ts';
+import type { GreenwaveNode } from '../district/node/node-types.ts';
 import type { NodeWiring, ResolvedNodeOptions } from './node-wiring.ts';
 
 /** Timeout for a graceful stop. */

@@ -6,7 +6,7 @@
 import { serialiseState } from '../../machines/cluster/consensus/catch-up.ts';
 import { CHUNK_CHARS_MAX } from '../../protocol/cluster/consensus-messages.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
-import { readRosterView } from '../observability/roster-view.ts';
+import { readRosterView } from './roster-view.ts';
 import type { NodeWiring } from './node-wiring.ts';
 
 export const serveState = (wiring: NodeWiring, id: string): void =>

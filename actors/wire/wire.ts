@@ -33,7 +33,7 @@ import {
 import type { Deliver } from '../bus/bus.ts';
 import type { Clock } from '../bus/clock.ts';
 import { withTimestamp } from '../bus/event-timestamp.ts';
-import type { MajorityClock } from '../bus/majority-clock.ts';
+import type { MajorityClock } from '../district/time/majority-clock.ts';
 import { AddressBook } from './address-book.ts';
 import { Admission, type ReceivedMessage } from './admission.ts';
 import { Announcer } from './announcer.ts';

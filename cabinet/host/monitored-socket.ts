@@ -23,8 +23,8 @@ import {
   validateSocketPath,
 } from './address.ts';
 import { readSocketLines } from './lines.ts';
-import { connectLocal, hasSocketFiles, type SocketAddress, toNetAddress } from './local-socket.ts';
-import { PRIVATE_FOLDER_MODE } from './private-folder.ts';
+import { connectLocal, hasSocketFiles, type SocketAddress, toNetAddress } from '../../platform/local-socket.ts';
+import { PRIVATE_FOLDER_MODE } from '../../platform/private-folder.ts';
 
 /** Default interval between checks that the socket file still exists. */
 const POLL_INTERVAL_MS = 2_000;

@@ -1,12 +1,12 @@
 /** `greenwave node` without arguments: runs an ad hoc node and prints what it does. */
-import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { createAdHocDistrict, intersectionIdOf } from '../../runtime/ad-hoc/district.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
+import { createAdHocDistrict, intersectionIdOf } from '../../runtime/district/ad-hoc/district.ts';
 import {
   type AdHocOptions,
   type Ending,
   runAdHocNode,
-} from '../../runtime/ad-hoc/run-ad-hoc-node.ts';
-import { crashFolder, handleCrashes } from '../../runtime/crash-report.ts';
+} from '../../runtime/district/ad-hoc/run-ad-hoc-node.ts';
+import { crashFolder, handleCrashes } from '../../runtime/district/crash-report.ts';
 import type { ExitReason } from '../../runtime/host/run-node-options.ts';
 import { closeLog, liveJsonPrinter } from '../../runtime/io/live-output.ts';
 import { onStopSignal } from '../../runtime/io/process-io.ts';

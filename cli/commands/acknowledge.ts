@@ -3,9 +3,9 @@
  * alarm is active records the operator's name until the alarm clears.
  */
 
-import { formatNames } from '../../protocol/alarm-rows.ts';
+import { formatNames } from '../../protocol/district/status/alarm-rows.ts';
 import { toAuditName } from '../../protocol/cluster/audit.ts';
-import { acknowledgeAlarms } from '../../runtime/operator/alarm-acknowledgement.ts';
+import { acknowledgeAlarms } from '../../runtime/district/operator/alarm-acknowledgement.ts';
 import { ClusterCommand } from '../options/cluster-command.ts';
 import { withDistrictAction } from '../options/district-action.ts';
 import { findUserName } from '../options/district-connection.ts';

@@ -2,8 +2,8 @@
  * `greenwave call`: places a pedestrian call at the cabinet on this host, as a push button would.
  */
 
-import { selectIntersections } from '../../runtime/files/intersection-selection.ts';
-import { setCabinetInputs } from '../../runtime/operator/cabinet-input.ts';
+import { selectIntersections } from '../../runtime/district/files/intersection-selection.ts';
+import { setCabinetInputs } from '../../runtime/district/operator/cabinet-input.ts';
 import { ClusterCommand, nameDistrictSource } from '../options/cluster-command.ts';
 import { type OutputOptions, runOperatorCommand } from '../options/operator-command.ts';
 import { formatGreenDelay } from '../output/preemption-text.ts';

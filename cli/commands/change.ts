@@ -3,13 +3,13 @@
  * file. Prints the differences, then waits until every cabinet has changed over.
  */
 
-import { createFlashOrderCommand } from '../../protocol/cluster/alarm-advice.ts';
-import { findChangeRefusal } from '../../runtime/files/district-check.ts';
-import { readDistrictFile } from '../../runtime/files/district-file.ts';
-import { selectIntersections } from '../../runtime/files/intersection-selection.ts';
+import { createFlashOrderCommand } from '../../protocol/district/alarms/alarm-advice.ts';
+import { findChangeRefusal } from '../../runtime/district/files/district-check.ts';
+import { readDistrictFile } from '../../runtime/district/files/district-file.ts';
+import { selectIntersections } from '../../runtime/district/files/intersection-selection.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { changeIntersection, proposeChange } from '../../runtime/operator/intersection-change.ts';
-import type { JoinOptions } from '../../runtime/operator/observer.ts';
+import { changeIntersection, proposeChange } from '../../runtime/district/operator/intersection-change.ts';
+import type { JoinOptions } from '../../runtime/district/operator/observer.ts';
 import { ClusterCommand, nameDistrictSource } from '../options/cluster-command.ts';
 import { readDistrictState, runInDistrict } from '../options/district-connection.ts';
 import { UNKNOWN_OUTCOME } from '../options/documented-command.ts';

@@ -8,7 +8,7 @@ import { InvalidArgumentError, Option } from 'commander';
 import { type Corridor, listMembers } from '../../gateways/city/setup/city-members.ts';
 import { writeCityConfig } from '../../gateways/city/setup/config-folder.ts';
 import { type CityPlan, listHubOptions } from '../../gateways/city/setup/server-config.ts';
-import { readDistrict } from '../../runtime/files/district-file.ts';
+import { readDistrict } from '../../runtime/district/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import type { ForceOption } from '../../runtime/files/output-file.ts';
 import { isLoopbackAddress } from '../../transport/host-addresses.ts';

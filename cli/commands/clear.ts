@@ -5,13 +5,13 @@
  * `--accept-lost-orders`, it instead asks the node to end its wait at start-up.
  */
 
-import { completeObstacle, formatObstacle } from '../../protocol/obstacle.ts';
-import { isWaiting } from '../../protocol/startup-status.ts';
-import { selectIntersections } from '../../runtime/files/intersection-selection.ts';
-import { type ClearResult, clearLatch } from '../../runtime/operator/clear-latch.ts';
-import { withoutLink } from '../../runtime/operator/command-runner.ts';
-import { endWait, findLocalNode } from '../../runtime/operator/end-wait.ts';
-import { findCabinetObstacles } from '../../runtime/operator/obstacles.ts';
+import { completeObstacle, formatObstacle } from '../../protocol/district/status/obstacle.ts';
+import { isWaiting } from '../../protocol/district/status/startup-status.ts';
+import { selectIntersections } from '../../runtime/district/files/intersection-selection.ts';
+import { type ClearResult, clearLatch } from '../../runtime/district/operator/clear-latch.ts';
+import { withoutLink } from '../../runtime/district/operator/command-runner.ts';
+import { endWait, findLocalNode } from '../../runtime/district/operator/end-wait.ts';
+import { findCabinetObstacles } from '../../runtime/district/operator/obstacles.ts';
 import { ClusterCommand, nameDistrictSource } from '../options/cluster-command.ts';
 import { readInvocation } from '../options/invocation.ts';
 import { runOperatorCommand } from '../options/operator-command.ts';

@@ -7,7 +7,7 @@
 import { styleText } from 'node:util';
 import { Argument, InvalidArgumentError } from 'commander';
 import { realClock } from '../../actors/bus/clock.ts';
-import { readDistrict, shippedDistrict } from '../../runtime/files/district-file.ts';
+import { readDistrict, shippedDistrict } from '../../runtime/district/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import { layOutText } from '../../runtime/io/text-layout.ts';

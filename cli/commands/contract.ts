@@ -12,10 +12,10 @@ import {
   changeContract,
   withActiveContract,
   withdrawContract,
-} from '../../runtime/operator/contract-change.ts';
-import { readContract } from '../../runtime/operator/contract-file.ts';
-import { connectDirectly, type DistrictSession } from '../../runtime/operator/district-session.ts';
-import type { Observer } from '../../runtime/operator/observer.ts';
+} from '../../runtime/district/operator/contract-change.ts';
+import { readContract } from '../../runtime/district/operator/contract-file.ts';
+import { connectDirectly, type DistrictSession } from '../../runtime/district/operator/district-session.ts';
+import type { Observer } from '../../runtime/district/operator/observer.ts';
 import { ClusterCommand } from '../options/cluster-command.ts';
 import { byOption, findUserName } from '../options/district-connection.ts';
 import { UNKNOWN_OUTCOME, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';

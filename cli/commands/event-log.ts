@@ -14,7 +14,7 @@ import { formatDetectorTable } from '../../gateways/event-recorder/detector-tabl
 import { writeEconolite } from '../../gateways/event-recorder/econolite-files.ts';
 import { type CabinetLog, openCabinetLog } from '../../gateways/event-recorder/read-cabinet-log.ts';
 import { serveEventLog } from '../../gateways/event-recorder/serve-event-log.ts';
-import { selectIntersections } from '../../runtime/files/intersection-selection.ts';
+import { selectIntersections } from '../../runtime/district/files/intersection-selection.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import type { ForceOption } from '../../runtime/files/output-file.ts';
 import { printError } from '../../runtime/io/live-output.ts';

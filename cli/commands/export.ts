@@ -8,7 +8,7 @@ import { exportGeojson } from '../../formats/geojson/export-geojson.ts';
 import type { Warning } from '../../formats/import/imported-district.ts';
 import { exportSumo } from '../../formats/sumo/export/export-sumo.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
-import { readDistrict } from '../../runtime/files/district-file.ts';
+import { readDistrict } from '../../runtime/district/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { type ForceOption, writeOutputFiles } from '../../runtime/files/output-file.ts';
 import { assertWritableFile, withWriteErrors } from '../../runtime/files/system-errors.ts';

@@ -1,7 +1,7 @@
 /** `greenwave history`: lists the most recent operator commands and who gave them. */
 
 import { HISTORY_MAX } from '../../protocol/cluster/audit.ts';
-import { formatStoredText } from '../../protocol/cluster/order-text.ts';
+import { formatStoredText } from '../../protocol/district/log/order-text.ts';
 import { ClusterCommand } from '../options/cluster-command.ts';
 import { withDistrictAction } from '../options/district-action.ts';
 import { USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';

@@ -4,7 +4,7 @@ import { sensorSocket } from '../../cabinet/host/address.ts';
 import { runInputs } from '../../gateways/inputs/run-inputs.ts';
 import { readWiring } from '../../gateways/inputs/wiring/read-wiring.ts';
 import { listLoopLengths } from '../../gateways/inputs/wiring/wiring.ts';
-import { readDistrict } from '../../runtime/files/district-file.ts';
+import { readDistrict } from '../../runtime/district/files/district-file.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import { waitForStopSignal } from '../../runtime/io/process-io.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';

@@ -3,8 +3,8 @@
  * `rotate`, `repair` and `limit`) remain for districts that have not migrated.
  */
 
-import { createKeys } from '../../runtime/keys/administration/shared-key-creation.ts';
-import { repairKeys, rotateKeys } from '../../runtime/keys/administration/shared-key-rotation.ts';
+import { createKeys } from '../../runtime/district/keys/administration/shared-key-creation.ts';
+import { repairKeys, rotateKeys } from '../../runtime/district/keys/administration/shared-key-rotation.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { formatCreatedKeys, formatRotationResult } from '../output/key-text.ts';
 import { printOutput, printResult } from '../output/result.ts';

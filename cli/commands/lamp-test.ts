@@ -2,13 +2,13 @@
 import { createInterface } from 'node:readline';
 import { Option } from 'commander';
 import type { LampStep } from '../../cabinet/hardware/lamp-test.ts';
-import { readDistrict } from '../../runtime/files/district-file.ts';
-import { selectIntersections } from '../../runtime/files/intersection-selection.ts';
+import { readDistrict } from '../../runtime/district/files/district-file.ts';
+import { selectIntersections } from '../../runtime/district/files/intersection-selection.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { printLine } from '../../runtime/io/live-output.ts';
 import { onLampStopSignal } from '../../runtime/io/process-io.ts';
-import type { LampsKind } from '../../runtime/lamp-driver/lamp-hardware.ts';
-import { runLampTest } from '../../runtime/lamp-driver/run-lamp-test.ts';
+import type { LampsKind } from '../../runtime/district/lamp-driver/lamp-hardware.ts';
+import { runLampTest } from '../../runtime/district/lamp-driver/run-lamp-test.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { positiveDurationUpTo } from '../options/durations.ts';
 import { parseLampsKind } from '../options/options.ts';

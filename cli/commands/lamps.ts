@@ -9,10 +9,10 @@ import { styleText } from 'node:util';
 import { Option } from 'commander';
 import { computeMaxShutdownMs } from '../../cabinet/rules/timing-rules.ts';
 import { eventLogFolder, recordLamps } from '../../gateways/event-recorder/cabinet-recorders.ts';
-import { crashFolder, handleCrashes } from '../../runtime/crash-report.ts';
-import { listObjections } from '../../runtime/files/district-check.ts';
-import { readDistrictFile } from '../../runtime/files/district-file.ts';
-import { selectIntersections } from '../../runtime/files/intersection-selection.ts';
+import { crashFolder, handleCrashes } from '../../runtime/district/crash-report.ts';
+import { listObjections } from '../../runtime/district/files/district-check.ts';
+import { readDistrictFile } from '../../runtime/district/files/district-file.ts';
+import { selectIntersections } from '../../runtime/district/files/intersection-selection.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { makeFolder } from '../../runtime/files/system-errors.ts';
 import {
@@ -28,15 +28,15 @@ import {
   type DriverStartUp,
   prepareDriver,
   rememberStart,
-} from '../../runtime/lamp-driver/driver-start-up.ts';
-import { untilStopped } from '../../runtime/lamp-driver/lamp-driver-lifetime.ts';
+} from '../../runtime/district/lamp-driver/driver-start-up.ts';
+import { untilStopped } from '../../runtime/district/lamp-driver/lamp-driver-lifetime.ts';
 import {
   assertCanDrivePins,
   createHardware,
   type LampsKind,
-} from '../../runtime/lamp-driver/lamp-hardware.ts';
-import { raisePriority } from '../../runtime/lamp-driver/process-priority.ts';
-import { type RunningLamps, runLamps } from '../../runtime/lamp-driver/run-lamp-driver.ts';
+} from '../../runtime/district/lamp-driver/lamp-hardware.ts';
+import { raisePriority } from '../../runtime/district/lamp-driver/process-priority.ts';
+import { type RunningLamps, runLamps } from '../../runtime/district/lamp-driver/run-lamp-driver.ts';
 import { retryUntilAvailable } from '../../runtime/start-up-retry.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import {

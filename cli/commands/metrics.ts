@@ -6,7 +6,7 @@
 
 import { serveMetrics } from '../../gateways/prometheus/metrics-server.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
-import { withAllAdHocNodes } from '../../runtime/ad-hoc/district.ts';
+import { withAllAdHocNodes } from '../../runtime/district/ad-hoc/district.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { waitForStopSignal } from '../../runtime/io/process-io.ts';
 import { validateLocalAddress } from '../../transport/host-addresses.ts';

@@ -6,7 +6,7 @@ import { Option } from 'commander';
 import type { Description } from '../../formats/intersection-design/description.ts';
 import { designIntersection, type Names } from '../../formats/intersection-design/design.ts';
 import { LAYOUTS } from '../../formats/intersection-design/site.ts';
-import { relativeSchemaPath } from '../../runtime/files/district-writer.ts';
+import { relativeSchemaPath } from '../../runtime/district/files/district-writer.ts';
 import { parseBytes } from '../../runtime/files/json-text.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { type ForceOption, writeOutputFiles } from '../../runtime/files/output-file.ts';

@@ -20,16 +20,16 @@ import { checkDistrict } from '../../protocol/district/check-district.ts';
 import type { NumberedIntersection } from '../../protocol/district/district.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import { type District, withDefaults } from '../../protocol/district/resolved-district.ts';
-import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { relativeSchemaPath, toDistrictOutput } from '../../runtime/files/district-writer.ts';
-import { selectIntersections } from '../../runtime/files/intersection-selection.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
+import { relativeSchemaPath, toDistrictOutput } from '../../runtime/district/files/district-writer.ts';
+import { selectIntersections } from '../../runtime/district/files/intersection-selection.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { writeOutputFiles } from '../../runtime/files/output-file.ts';
-import { readStartUpDistrict } from '../../runtime/files/start-up-district.ts';
+import { readStartUpDistrict } from '../../runtime/district/files/start-up-district.ts';
 import type { RunNodeOptions } from '../../runtime/host/run-node-options.ts';
 import { createLivePrinter, liveJsonPrinter, printError } from '../../runtime/io/live-output.ts';
 import { onStopSignal } from '../../runtime/io/process-io.ts';
-import { type DataOptions, selectDataFolder } from '../../runtime/store/default-store.ts';
+import { type DataOptions, selectDataFolder } from '../../runtime/district/store/default-store.ts';
 import { dataOption, noDataOption } from '../options/data-options.ts';
 import { detectorLengthOption } from '../options/detector-length-option.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
@@ -204,7 +204,7 @@ interface Site {
 const readIntersection = async (file: string, options: Options): Promise<Site> => {
   const { district, fileProblem } = await readStartUpDistrict(file, async (read) => {
     if (!options.steer) return false;
-    const { isStoredByNode } = await import('../../runtime/lamp-driver/stored-description.ts');
+    const { isStoredByNode } = await import('../../runtime/district/lamp-driver/stored-description.ts');
     const [id = ''] = nodesOf(selectSite(file, read, options).intersection);
     return isStoredByNode({ district: read, id, data: selectDataFolder(options, read, id) });
   });

@@ -4,7 +4,7 @@
  */
 
 import { formatDuration } from '../../runtime/durations.ts';
-import { requestPriority } from '../../runtime/operator/transit-priority.ts';
+import { requestPriority } from '../../runtime/district/operator/transit-priority.ts';
 import { newStoreId } from '../../runtime/store/level-store.ts';
 import { ClusterCommand } from '../options/cluster-command.ts';
 import { withDistrictAction } from '../options/district-action.ts';

@@ -4,14 +4,14 @@
  * discover it.
  */
 
-import { restoreOwnership } from '../../cabinet/host/file-owner.ts';
+import { restoreOwnership } from '../../platform/file-owner.ts';
 import { intersectionOf } from '../../protocol/district/queries.ts';
-import { readDistrict } from '../../runtime/files/district-file.ts';
+import { readDistrict } from '../../runtime/district/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { loadOptionalKeyring } from '../../runtime/keys/keyring.ts';
-import { locateDefaultStore } from '../../runtime/store/default-store.ts';
+import { locateDefaultStore } from '../../runtime/district/store/default-store.ts';
 import { assertCanRecover } from '../../runtime/store/operator-key-pin.ts';
-import { recoverStore } from '../../runtime/store/recovery.ts';
+import { recoverStore } from '../../runtime/district/store/recovery.ts';
 import { dataOption } from '../options/data-options.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { keyFileOption } from '../options/options.ts';

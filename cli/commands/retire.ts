@@ -3,26 +3,26 @@
 import { Option } from 'commander';
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import type { Invocation } from '../../protocol/suggested-command.ts';
-import { isAdHoc } from '../../runtime/ad-hoc/district.ts';
+import { isAdHoc } from '../../runtime/district/ad-hoc/district.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import { formatLocalCommand } from '../../runtime/io/local-command.ts';
 import {
   assertAdministrator,
   listRetiredKeys,
   revokeBoards,
-} from '../../runtime/keys/administration/administration.ts';
-import { KeyReports, KeySession } from '../../runtime/keys/administration/key-session.ts';
+} from '../../runtime/district/keys/administration/administration.ts';
+import { KeyReports, KeySession } from '../../runtime/district/keys/administration/key-session.ts';
 import type { Keyring } from '../../runtime/keys/authentication/keyring.ts';
 import { loadKeyring } from '../../runtime/keys/keyring.ts';
-import type { Dispatch } from '../../runtime/operator/command-runner.ts';
-import { connectDirectly, type DistrictSession } from '../../runtime/operator/district-session.ts';
-import type { JoinOptions, Observer } from '../../runtime/operator/observer.ts';
+import type { Dispatch } from '../../runtime/district/operator/command-runner.ts';
+import { connectDirectly, type DistrictSession } from '../../runtime/district/operator/district-session.ts';
+import type { JoinOptions, Observer } from '../../runtime/district/operator/observer.ts';
 import {
   commitRetirement,
   previewRetirement,
   resolveRetirement,
   waitUntilInformed,
-} from '../../runtime/operator/retirement.ts';
+} from '../../runtime/district/operator/retirement.ts';
 import { ClusterCommand } from '../options/cluster-command.ts';
 import { byOption, findUserName, readDistrictState } from '../options/district-connection.ts';
 import { UNKNOWN_OUTCOME } from '../options/documented-command.ts';

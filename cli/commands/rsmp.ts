@@ -16,7 +16,7 @@ import {
   type SiteEvent,
   type SiteOptions,
 } from '../../gateways/rsmp/gateway/site-settings.ts';
-import { selectIntersections } from '../../runtime/files/intersection-selection.ts';
+import { selectIntersections } from '../../runtime/district/files/intersection-selection.ts';
 import { createLivePrinter, printError } from '../../runtime/io/live-output.ts';
 import { waitForStopSignal } from '../../runtime/io/process-io.ts';
 import { type KeyOptions, loadAndWatchKeyring } from '../../runtime/keys/keyring.ts';

@@ -6,7 +6,7 @@
 import { join } from 'node:path';
 import { assertUpToDate, writeFiles } from '../../runtime/files/generated-files.ts';
 import type { ForceOption } from '../../runtime/files/output-file.ts';
-import { buildSchemaFiles } from '../../runtime/files/schema-files.ts';
+import { buildSchemaFiles } from '../../runtime/district/files/schema-files.ts';
 import { makeFolder } from '../../runtime/files/system-errors.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { forceOption } from '../options/force-option.ts';

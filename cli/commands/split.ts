@@ -7,7 +7,7 @@ import { Option } from 'commander';
 import { writeDistrictFiles } from '../../gateways/city/split/district-files.ts';
 import { splitCity } from '../../gateways/city/split/split-city.ts';
 import { INTERSECTIONS_MAX } from '../../protocol/district/district.ts';
-import { readCity } from '../../runtime/files/city-file.ts';
+import { readCity } from '../../runtime/district/files/city-file.ts';
 import type { ForceOption } from '../../runtime/files/output-file.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';

@@ -10,7 +10,7 @@ import {
   AUTOMATIC_PLAN,
   formatTimetableRows,
   parseTimetable,
-} from '../../runtime/operator/timetable-rows.ts';
+} from '../../runtime/district/operator/timetable-rows.ts';
 import { ClusterCommand } from '../options/cluster-command.ts';
 import { withDistrictAction } from '../options/district-action.ts';
 import { byOption } from '../options/district-connection.ts';

@@ -5,9 +5,9 @@
  */
 
 import { Option } from 'commander';
-import { shippedDistrict } from '../../runtime/files/district-file.ts';
+import { shippedDistrict } from '../../runtime/district/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { readStartUpDistrict } from '../../runtime/files/start-up-district.ts';
+import { readStartUpDistrict } from '../../runtime/district/files/start-up-district.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import { warnIfInsecure } from '../../runtime/keys/insecure-warning.ts';
 import { loadKeyring } from '../../runtime/keys/keyring.ts';

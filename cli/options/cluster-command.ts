@@ -8,9 +8,9 @@ import {
   findDefaultDistrict,
   type Search,
   type SelectionOptions,
-} from '../../runtime/ad-hoc/default-district.ts';
-import { isAdHoc } from '../../runtime/ad-hoc/district.ts';
-import { readDistrict, shippedDistrict } from '../../runtime/files/district-file.ts';
+} from '../../runtime/district/ad-hoc/default-district.ts';
+import { isAdHoc } from '../../runtime/district/ad-hoc/district.ts';
+import { readDistrict, shippedDistrict } from '../../runtime/district/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import { qualifiedNameOf } from './command-line.ts';

@@ -2,7 +2,7 @@
 import { InvalidArgumentError, Option } from 'commander';
 import type { DetectorLengths } from '../../gateways/ntcip/steering/sensor-frames.ts';
 import { SENSOR_RANGE_M } from '../../protocol/cabinet/sensor-readings.ts';
-import { parseLength } from '../../protocol/length.ts';
+import { parseLength } from '../../protocol/district/length.ts';
 import { commaSeparatedList } from './list-option.ts';
 
 const addLength = (lengths: DetectorLengths, item: string): DetectorLengths => {

@@ -1,7 +1,7 @@
 /** Declares what every operator command needs in order to reach a running district. */
 
 import type { District } from '../../protocol/district/resolved-district.ts';
-import type { DistrictSession } from '../../runtime/operator/district-session.ts';
+import type { DistrictSession } from '../../runtime/district/operator/district-session.ts';
 import type { ClusterCommand } from './cluster-command.ts';
 import {
   type CommandOptions,

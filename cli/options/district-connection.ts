@@ -7,17 +7,17 @@ import { userInfo } from 'node:os';
 import { Option } from 'commander';
 import type { NatsOptions } from '../../gateways/city/client/connection.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
-import { completeObstacle, formatObstacle } from '../../protocol/obstacle.ts';
+import { completeObstacle, formatObstacle } from '../../protocol/district/status/obstacle.ts';
 import type { Invocation } from '../../protocol/suggested-command.ts';
 import { OperatorError, UnknownOutcomeError } from '../../runtime/files/operator-error.ts';
-import type { Dispatch, OperatorCommand } from '../../runtime/operator/command-runner.ts';
+import type { Dispatch, OperatorCommand } from '../../runtime/district/operator/command-runner.ts';
 import {
   connectDirectly,
   DistrictSession,
   type SessionOptions,
-} from '../../runtime/operator/district-session.ts';
-import type { JoinOptions } from '../../runtime/operator/observer.ts';
-import { isStartUpWait } from '../../runtime/operator/obstacles.ts';
+} from '../../runtime/district/operator/district-session.ts';
+import type { JoinOptions } from '../../runtime/district/operator/observer.ts';
+import { isStartUpWait } from '../../runtime/district/operator/obstacles.ts';
 import { readInvocation } from './invocation.ts';
 import {
   type CommandTexts,

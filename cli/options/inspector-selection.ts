@@ -17,7 +17,7 @@ export const machinesOption = (prefix = ''): Option =>
 /** Throws for an unknown name. The machines are imported on demand, so that `up` starts faster. */
 export const assertMachines = async (names: readonly string[] | undefined): Promise<void> => {
   if (names === undefined) return;
-  const { FEED_MACHINES } = await import('../../actors/observability/live-feed.ts');
+  const { FEED_MACHINES } = await import('../../actors/district/observability/live-feed.ts');
   const known = [...FEED_MACHINES, 'peer'];
   const unknown = names.find((name) => !known.includes(name));
   if (unknown !== undefined)

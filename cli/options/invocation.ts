@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { cabinetSocket } from '../../cabinet/host/address.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { Invocation } from '../../protocol/suggested-command.ts';
-import { shippedDistrict } from '../../runtime/files/district-file.ts';
+import { shippedDistrict } from '../../runtime/district/files/district-file.ts';
 import { quoteLocalArgument } from '../../runtime/io/local-command.ts';
 
 const REPEATED_OPTIONS = [

@@ -4,7 +4,7 @@
  */
 
 import type { District } from '../../protocol/district/resolved-district.ts';
-import { completeObstacle, formatObstacle, type Obstacle } from '../../protocol/obstacle.ts';
+import { completeObstacle, formatObstacle, type Obstacle } from '../../protocol/district/status/obstacle.ts';
 import { completeCommands, type SuggestedCommand } from '../../protocol/suggested-command.ts';
 import { OperatorError, UnknownOutcomeError } from '../../runtime/files/operator-error.ts';
 import { printError } from '../../runtime/io/live-output.ts';
@@ -14,7 +14,7 @@ import {
   type Link,
   type OperatorCommand,
   runCommand,
-} from '../../runtime/operator/command-runner.ts';
+} from '../../runtime/district/operator/command-runner.ts';
 import { readInvocation } from './invocation.ts';
 
 export interface OutputOptions {

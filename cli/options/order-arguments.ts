@@ -5,7 +5,7 @@
 
 import { extname } from 'node:path';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import type { OrderSpec } from '../../runtime/operator/order-commands.ts';
+import type { OrderSpec } from '../../runtime/district/operator/order-commands.ts';
 
 export interface OrderArguments {
   /** The target intersection, or undefined for all intersections. */

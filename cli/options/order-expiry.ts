@@ -2,7 +2,7 @@
 
 import { InvalidArgumentError } from 'commander';
 import { parseDuration } from '../../protocol/time-span.ts';
-import { DAYS_MAX, type LocalDeadline } from '../../runtime/operator/order-expiry.ts';
+import { DAYS_MAX, type LocalDeadline } from '../../runtime/district/operator/order-expiry.ts';
 
 const DAY_MS = 86_400_000;
 

@@ -3,7 +3,7 @@
  * lines for replays and child processes.
  */
 
-import { readDistrict } from '../../runtime/files/district-file.ts';
+import { readDistrict } from '../../runtime/district/files/district-file.ts';
 import { quoteLocalArgument } from '../../runtime/io/local-command.ts';
 import type { NodesPerIntersection } from '../../simulation/district/shared-district.ts';
 import type { FaultLevel } from '../../simulation/scenarios/fault-schedule.ts';

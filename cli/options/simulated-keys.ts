@@ -9,12 +9,12 @@ import type {
   Author,
 } from '../../protocol/cluster/message-authentication.ts';
 import { PERMISSIONS } from '../../protocol/cluster/operator-limits.ts';
-import { listValidHolders } from '../../runtime/keys/administration/holder-names.ts';
+import { listValidHolders } from '../../runtime/district/keys/administration/holder-names.ts';
 import {
   type GrantRequest,
   signSharedKeyRevocation,
-} from '../../runtime/keys/administration/key-issuing.ts';
-import { planRevocation, signRetirement } from '../../runtime/keys/administration/revocation.ts';
+} from '../../runtime/district/keys/administration/key-issuing.ts';
+import { planRevocation, signRetirement } from '../../runtime/district/keys/administration/revocation.ts';
 import { type HolderKeySet, Keyring } from '../../runtime/keys/authentication/keyring.ts';
 import { importPrivateKey, type KeyPair, toKeyPair } from '../../runtime/keys/holders/key-pair.ts';
 import { signRecord } from '../../runtime/keys/holders/signed-record.ts';

@@ -5,9 +5,9 @@ import {
   describeStartupStatus,
   isWaiting,
   mayHaveLostOrder,
-} from '../../protocol/startup-status.ts';
-import type { ClearResult } from '../../runtime/operator/clear-latch.ts';
-import type { EndWaitResult } from '../../runtime/operator/end-wait.ts';
+} from '../../protocol/district/status/startup-status.ts';
+import type { ClearResult } from '../../runtime/district/operator/clear-latch.ts';
+import type { EndWaitResult } from '../../runtime/district/operator/end-wait.ts';
 
 const formatLatch = ({
   intersection,

@@ -2,7 +2,7 @@
 
 import { formatDuration } from '../../runtime/durations.ts';
 import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
-import type { ContractResult, ContractStep } from '../../runtime/operator/contract-change.ts';
+import type { ContractResult, ContractStep } from '../../runtime/district/operator/contract-change.ts';
 import { formatNodeTimes, formatOptionalDuration } from './node-times.ts';
 
 const formatOutcome = ({ outcome, changes, nodes }: ContractResult): string => {

@@ -1,6 +1,6 @@
 /** Summarises the detector lengths of an import in a few lines, however many signals it has. */
 import type { ImportResult } from '../../formats/import/import-result.ts';
-import { formatLength } from '../../protocol/length.ts';
+import { formatLength } from '../../protocol/district/length.ts';
 import { formatLines, formatList } from '../../protocol/list-text.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 

@@ -1,6 +1,6 @@
 /** Formats the settings and the results of `greenwave drive`. */
 
-import { formatExclusion } from '../../protocol/retiming-exclusion.ts';
+import { formatExclusion } from '../../protocol/district/status/retiming-exclusion.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 import { roundNumbers } from '../../studies/comparison/rounded-figures.ts';
 import type { DetectionSpec } from '../../studies/drive/detection/detection-spec.ts';

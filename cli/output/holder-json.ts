@@ -1,10 +1,10 @@
 /** Builds the JSON output of the commands that administer holders' keys. */
 import type { Holder } from '../../protocol/cluster/key-records.ts';
-import type { Revocation } from '../../runtime/keys/administration/administration.ts';
-import type { Confirmation } from '../../runtime/keys/administration/confirmation.ts';
-import { labelOf } from '../../runtime/keys/administration/holder-names.ts';
-import type { IssuedKey } from '../../runtime/keys/administration/key-issuing.ts';
-import type { Disabling, Migration } from '../../runtime/keys/administration/key-migration.ts';
+import type { Revocation } from '../../runtime/district/keys/administration/administration.ts';
+import type { Confirmation } from '../../runtime/district/keys/administration/confirmation.ts';
+import { labelOf } from '../../runtime/district/keys/administration/holder-names.ts';
+import type { IssuedKey } from '../../runtime/district/keys/administration/key-issuing.ts';
+import type { Disabling, Migration } from '../../runtime/district/keys/administration/key-migration.ts';
 import { listRevocationWarnings } from './holder-text.ts';
 
 export type Outcome = 'done' | 'pending' | 'dry run';

@@ -10,11 +10,11 @@ import type {
   Addition,
   Listing,
   Revocation,
-} from '../../runtime/keys/administration/administration.ts';
-import type { Confirmation, Party } from '../../runtime/keys/administration/confirmation.ts';
-import { labelOf } from '../../runtime/keys/administration/holder-names.ts';
-import type { IssuedKey } from '../../runtime/keys/administration/key-issuing.ts';
-import type { SignedCommandSummary } from '../../runtime/keys/administration/revocation.ts';
+} from '../../runtime/district/keys/administration/administration.ts';
+import type { Confirmation, Party } from '../../runtime/district/keys/administration/confirmation.ts';
+import { labelOf } from '../../runtime/district/keys/administration/holder-names.ts';
+import type { IssuedKey } from '../../runtime/district/keys/administration/key-issuing.ts';
+import type { SignedCommandSummary } from '../../runtime/district/keys/administration/revocation.ts';
 import { keyIdOf } from '../../runtime/keys/holders/key-pair.ts';
 import { formatTimestamp } from './orders-table.ts';
 

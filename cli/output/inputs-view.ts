@@ -7,7 +7,7 @@ import {
   type Wiring,
 } from '../../gateways/inputs/wiring/wiring.ts';
 import type { LoopLength } from '../../protocol/cabinet/sensor-readings.ts';
-import { formatLength } from '../../protocol/length.ts';
+import { formatLength } from '../../protocol/district/length.ts';
 import { formatList } from '../../protocol/list-text.ts';
 import { formatTable } from '../../runtime/io/fitted-table.ts';
 import { createLivePrinter, Screen } from '../../runtime/io/live-output.ts';

@@ -1,6 +1,6 @@
 /** Formats the results of the forms of `greenwave key` for shared keys. */
-import type { CreatedKeys } from '../../runtime/keys/administration/shared-key-creation.ts';
-import type { RotationResult } from '../../runtime/keys/administration/shared-key-rotation.ts';
+import type { CreatedKeys } from '../../runtime/district/keys/administration/shared-key-creation.ts';
+import type { RotationResult } from '../../runtime/district/keys/administration/shared-key-rotation.ts';
 
 export const MIGRATION_ADVICE =
   'To be able to revoke any key with one command, run greenwave key migrate.';

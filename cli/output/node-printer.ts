@@ -1,6 +1,6 @@
 /** Prints the journal of `greenwave node` as text. */
 
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { createAdmissionFilter, formatJournalLine, formatLogLine } from './journal-text.ts';
 
 /**

@@ -1,6 +1,6 @@
 /** Prints the journal of `greenwave ntcip` as text. */
 import { styleText } from 'node:util';
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { formatJournalLine, formatLogLine } from './journal-text.ts';
 
 const formatNtcipLine = (line: JournalLine): string | undefined => {

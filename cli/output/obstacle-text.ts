@@ -1,6 +1,6 @@
 /** Formats the calls and the obstacles for `greenwave status` and the list of orders. */
-import { type CallStatus, formatCall } from '../../protocol/cluster/calls.ts';
-import { formatObstacle, type Obstacle } from '../../protocol/obstacle.ts';
+import { type CallStatus, formatCall } from '../../protocol/district/log/calls.ts';
+import { formatObstacle, type Obstacle } from '../../protocol/district/status/obstacle.ts';
 
 /** A partition of a large district has an obstacle at every intersection beyond it. */
 const OBSTACLES_MAX = 12;

@@ -1,18 +1,18 @@
 /** Formats the results of `greenwave order`. */
 
 import { formatAuthor } from '../../protocol/cluster/audit.ts';
-import type { CallStatus } from '../../protocol/cluster/calls.ts';
-import type { Order } from '../../protocol/cluster/operator-orders.ts';
+import type { CallStatus } from '../../protocol/district/log/calls.ts';
+import type { Order } from '../../protocol/district/log/operator-orders.ts';
 import {
   formatOrderDuration,
   formatOverride,
   formatTargets,
-} from '../../protocol/cluster/order-text.ts';
+} from '../../protocol/district/log/order-text.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
-import type { Obstacle } from '../../protocol/obstacle.ts';
+import type { Obstacle } from '../../protocol/district/status/obstacle.ts';
 import { formatDuration } from '../../runtime/durations.ts';
-import { isForcing } from '../../runtime/operator/order-commands.ts';
-import type { OrderResult, PendingReason } from '../../runtime/operator/order-submission.ts';
+import { isForcing } from '../../runtime/district/operator/order-commands.ts';
+import type { OrderResult, PendingReason } from '../../runtime/district/operator/order-submission.ts';
 import { formatCalls, formatObstacles } from './obstacle-text.ts';
 import { formatExpiry, formatOrdersTable } from './orders-table.ts';
 

@@ -3,8 +3,8 @@
 import { formatUncoordinated } from '../../protocol/district/schedule-status.ts';
 import { formatDuration } from '../../runtime/durations.ts';
 import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
-import { findUnconfirmed, type PlanResult } from '../../runtime/operator/plan-adoption.ts';
-import type { PlanReleaseResult } from '../../runtime/operator/plan-change.ts';
+import { findUnconfirmed, type PlanResult } from '../../runtime/district/operator/plan-adoption.ts';
+import type { PlanReleaseResult } from '../../runtime/district/operator/plan-change.ts';
 import { formatNodeTimes, formatOptionalDuration } from './node-times.ts';
 
 export const formatPlanCommit = (

@@ -7,7 +7,7 @@
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import { isOperatorCommand } from '../../protocol/cluster/command-traits.ts';
 import type { Fact } from '../../protocol/cluster/event.ts';
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 
 const NOTABLE_FACTS: ReadonlySet<string> = new Set<Fact['type']>([
   'contract.changed',

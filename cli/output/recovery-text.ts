@@ -1,5 +1,5 @@
 /** Formats the result of `greenwave recover`. */
-import type { RecoveryResult } from '../../runtime/store/recovery.ts';
+import type { RecoveryResult } from '../../runtime/district/store/recovery.ts';
 
 export const formatRecoveryResult = (
   node: string,

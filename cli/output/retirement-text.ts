@@ -1,10 +1,10 @@
 /** Formats the output of `greenwave retire`. */
 
-import { formatOverride } from '../../protocol/cluster/order-text.ts';
+import { formatOverride } from '../../protocol/district/log/order-text.ts';
 import type { Invocation } from '../../protocol/suggested-command.ts';
 import { formatLocalCommand } from '../../runtime/io/local-command.ts';
-import type { RetiredKeys } from '../../runtime/keys/administration/administration.ts';
-import type { RetirementEffect, RetirementResult } from '../../runtime/operator/retirement.ts';
+import type { RetiredKeys } from '../../runtime/district/keys/administration/administration.ts';
+import type { RetirementEffect, RetirementResult } from '../../runtime/district/operator/retirement.ts';
 import { formatConfirmation, SHARED_KEYS_WARNING } from './holder-text.ts';
 
 export type RetirementReport = RetirementEffect &

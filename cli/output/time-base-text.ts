@@ -1,5 +1,5 @@
 /** Formats the time base for `greenwave status`, and where each cabinet gets it from. */
-import type { NodeStatus } from '../../runtime/operator/district-status.ts';
+import type { NodeStatus } from '../../runtime/district/operator/district-status.ts';
 import { formatLogTime } from './journal-text.ts';
 
 /** Nodes whose times differ by less are shown in one row. Their reports may have been delayed. */

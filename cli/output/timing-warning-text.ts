@@ -9,7 +9,7 @@ import {
 import { findScheduleWarnings } from '../../protocol/district/schedule-warnings.ts';
 import type { TimingWarning } from '../../protocol/district/timing-warning.ts';
 import { findTimingWarnings } from '../../protocol/district/timing-warnings.ts';
-import { readDistrictFile } from '../../runtime/files/district-file.ts';
+import { readDistrictFile } from '../../runtime/district/files/district-file.ts';
 import type { ParsedFile } from '../../runtime/files/json-text.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 import type { TimingWarningOptions, WarningDetail } from '../options/timing-warnings.ts';

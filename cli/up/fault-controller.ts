@@ -12,7 +12,7 @@
  * - A fault injection port would be reachable by anyone on the network.
  */
 import type { ChildProcess } from 'node:child_process';
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import type { InjectedFaults } from '../../runtime/fault-injection.ts';
 import { type FaultLine, faultNotes } from '../../simulation/district/fault-notes.ts';
 import type { Address } from '../../transport/transport.ts';

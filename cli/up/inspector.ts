@@ -2,8 +2,8 @@
 
 import { nodesOf } from '../../protocol/district/queries.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { INSPECTOR_PORT } from '../../runtime/inspector-client.ts';
-import { feedSocket } from '../../runtime/live-feed/feed-address.ts';
+import { INSPECTOR_PORT } from '../../runtime/district/inspector-client.ts';
+import { feedSocket } from '../../runtime/district/live-feed/feed-address.ts';
 import type { Selection } from '../../visualizer/inspector/local-nodes.ts';
 import { selectFrame } from '../../visualizer/inspector/page.ts';
 import { startLocalInspector } from '../../visualizer/server/local-inspector.ts';

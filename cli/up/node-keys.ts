@@ -7,7 +7,7 @@ import type { District } from '../../protocol/district/resolved-district.ts';
 import type { Invocation } from '../../protocol/suggested-command.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { suggestLocalCommand } from '../../runtime/io/local-command.ts';
-import { keyFileOf } from '../../runtime/keys/administration/key-issuing.ts';
+import { keyFileOf } from '../../runtime/district/keys/administration/key-issuing.ts';
 import { isHolderFile } from '../../runtime/keys/holders/holder-file.ts';
 import { readAnyKeyFile } from '../../runtime/keys/key-file.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';

@@ -4,7 +4,7 @@
  * affect the lamp driver process, because that process enforces lamp safety.
  */
 import type { ChildProcess } from 'node:child_process';
-import type { Stop } from '../../protocol/cluster/route.ts';
+import type { Stop } from '../../protocol/district/log/route.ts';
 import { HAS_SIGNALS, requestStop } from '../../runtime/io/child-processes.ts';
 import type { Action, ActionKind } from '../../visualizer/model/actions.ts';
 import { type FaultController, isNetworkAction, NETWORK_ACTIONS } from './fault-controller.ts';

@@ -4,8 +4,8 @@
  * read the simulated sensors from a socket, as they would read real sensors.
  */
 import type { District } from '../../protocol/district/resolved-district.ts';
-import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { SensorSockets } from '../../runtime/sockets/sensor-socket.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
+import { SensorSockets } from '../../runtime/district/sockets/sensor-socket.ts';
 import { faultNotes } from '../../simulation/district/fault-notes.ts';
 import { createRandom } from '../../simulation/district/random.ts';
 import { DistrictTraffic, stampTrafficLine } from '../../simulation/traffic/district-traffic.ts';

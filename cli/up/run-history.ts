@@ -5,8 +5,8 @@
  */
 import { describeFallbackStart } from '../../cabinet/fallback-report.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
-import type { InjectedFault } from '../../protocol/journal/injected-fault.ts';
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { InjectedFault } from '../../protocol/district/journal/injected-fault.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { type ChildExit, isGracefulExit } from './child-process.ts';
 
 /** Maximum number of different errors that are kept. Further ones are only counted. */

@@ -13,7 +13,7 @@ const listNodes = (district: District, data: string) =>
 /** True if the store of every node holds the description that `district` gives it. */
 export const isStoredByAll = async (district: District, data?: string): Promise<boolean> => {
   if (data === undefined) return false;
-  const { isStoredByNode } = await import('../../runtime/lamp-driver/stored-description.ts');
+  const { isStoredByNode } = await import('../../runtime/district/lamp-driver/stored-description.ts');
   for (const node of listNodes(district, data)) if (!(await isStoredByNode(node))) return false;
   return true;
 };
@@ -25,7 +25,7 @@ export const isStoredByAll = async (district: District, data?: string): Promise<
 export const resumeDistrict = async (district: District, data?: string): Promise<District> => {
   if (data === undefined || !existsSync(data)) return district;
   const { findRunningDescription, seedSimulatedDriver } = await import(
-    '../../runtime/lamp-driver/stored-description.ts'
+    '../../runtime/district/lamp-driver/stored-description.ts'
   );
   const intersections = [];
   for (const configured of district.intersections) {

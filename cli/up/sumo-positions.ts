@@ -5,7 +5,7 @@
  * left out.
  */
 import type { District } from '../../protocol/district/resolved-district.ts';
-import type { RoadsRecord } from '../../protocol/journal/traffic-lines.ts';
+import type { RoadsRecord } from '../../protocol/district/journal/traffic-lines.ts';
 import { describeRoads } from '../../simulation/traffic/district-traffic.ts';
 import type { Lane, RoadNetwork } from '../../simulation/traffic/road-network.ts';
 import { buildRoadNetwork } from '../../simulation/traffic/roads.ts';

@@ -29,13 +29,13 @@ import { readScenario, type SumoScenario } from '../../formats/sumo/scenario.ts'
 import type { Reading, Readings } from '../../protocol/cabinet/sensor-readings.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { messageOf } from '../../protocol/error-message.ts';
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import type { Invocation } from '../../protocol/suggested-command.ts';
-import { readDistrictFile } from '../../runtime/files/district-file.ts';
-import { formatDistrict } from '../../runtime/files/district-text.ts';
+import { readDistrictFile } from '../../runtime/district/files/district-file.ts';
+import { formatDistrict } from '../../runtime/district/files/district-text.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import { suggestLocalCommand } from '../../runtime/io/local-command.ts';
-import { SensorSockets } from '../../runtime/sockets/sensor-socket.ts';
+import { SensorSockets } from '../../runtime/district/sockets/sensor-socket.ts';
 import {
   stampTrafficLine,
   VEHICLES_PER_INTERVAL_STEP,

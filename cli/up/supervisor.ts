@@ -11,7 +11,7 @@ import { computeMaxShutdownMs } from '../../cabinet/rules/timing-rules.ts';
 import { createMetricsHandler } from '../../gateways/prometheus/endpoints.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { generateToken } from '../../runtime/http/local-user.ts';
 import { HAS_SIGNALS, WITHOUT_CTRL_C } from '../../runtime/io/child-processes.ts';
@@ -130,7 +130,7 @@ export class Supervisor {
       reportStatus: (node, status) => this.#reportProcessStatus(node, { standing: status }),
       preempt: async (route, forS) => {
         // Imported on demand, because the preemption module loads every state machine of a node.
-        const { preemptRoute } = await import('../../runtime/operator/preemption.ts');
+        const { preemptRoute } = await import('../../runtime/district/operator/preemption.ts');
         return preemptRoute(district, { ...options, user: 'web UI' }, { route, forS });
       },
       network: this.#network,

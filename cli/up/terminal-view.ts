@@ -4,7 +4,7 @@
  */
 
 import { styleText } from 'node:util';
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 import {
   createAdmissionFilter,

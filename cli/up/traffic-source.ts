@@ -1,5 +1,5 @@
 /** Common interface of the traffic simulators for a live district: the queue model and SUMO. */
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import type { TrafficSummary } from './terminal-state.ts';
 
 /** Callbacks through which a traffic source reports events. */

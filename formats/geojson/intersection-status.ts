@@ -1,9 +1,9 @@
 /** Reads the output of `greenwave status --json`, to add the live status to a map. */
 
-import { concernsIntersection, formatAlarm } from '../../protocol/alarm-rows.ts';
+import { concernsIntersection, formatAlarm } from '../../protocol/district/status/alarm-rows.ts';
 import { type Static, Type } from '../../protocol/schema.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
-import { parseFile } from '../../runtime/files/district-file.ts';
+import { parseFile } from '../../runtime/district/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 
 const text = Type.String();

@@ -7,7 +7,7 @@
  * the pedestrian clearance.
  */
 
-import { FOOT_M } from '../../protocol/length.ts';
+import { FOOT_M } from '../../protocol/district/length.ts';
 import type { Derived, Method } from './method.ts';
 import { UNITED_STATES_FLASH } from './national-flash.ts';
 import { formatNumber, formatSpeed, MPH_MPS, roundUp } from './quantities.ts';

@@ -1,5 +1,5 @@
 /** Parses and formats the lengths and speeds of a description, and rounds derived times. */
-import { LENGTH_UNITS } from '../../protocol/length.ts';
+import { LENGTH_UNITS } from '../../protocol/district/length.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 
 export const MPH_MPS = 0.44704;

@@ -11,7 +11,7 @@ import { hashSchema, RECORDS_MAX } from '../../protocol/cluster/key-records.ts';
 import { facts } from '../../protocol/cluster/local-events.ts';
 import { nameSchema, type State, stateSchema } from '../../protocol/cluster/log-commands.ts';
 import { type Message, messages } from '../../protocol/cluster/messages.ts';
-import { orderSchema } from '../../protocol/cluster/operator-orders.ts';
+import { orderSchema } from '../../protocol/district/log/operator-orders.ts';
 import { count, extendSchema, type Static, Type } from '../../protocol/schema.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
 

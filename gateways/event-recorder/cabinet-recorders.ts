@@ -18,7 +18,7 @@ import {
   numbersOf,
 } from '../../protocol/district/numbers.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
-import { crashFolder } from '../../runtime/crash-report.ts';
+import { crashFolder } from '../../runtime/district/crash-report.ts';
 import { type EventRecorder, recordEvents } from './event-recorder.ts';
 
 interface FolderOptions {

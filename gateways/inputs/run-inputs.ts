@@ -3,10 +3,10 @@
  * nodes every second, and sends buttons and preemption contacts to the lamp driver.
  */
 import { cabinetSocket, isListening, sensorSocket } from '../../cabinet/host/address.ts';
-import { hostClock } from '../../cabinet/host/host-clock.ts';
+import { hostClock } from '../../platform/host-clock.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { SensorSockets } from '../../runtime/sockets/sensor-socket.ts';
+import { SensorSockets } from '../../runtime/district/sockets/sensor-socket.ts';
 import { Contacts } from './contacts.ts';
 import { FrameBuilder, findFailure } from './frame-builder.ts';
 import { Channel, type Edge, type Failure } from './sources/channel.ts';

@@ -6,8 +6,8 @@
  */
 
 import { fromCallback } from 'xstate';
-import type { LampHandlers, OpenLamps } from '../../actors/io/lamps.ts';
-import type { OpenSensors, SensorListener } from '../../actors/io/sensors.ts';
+import type { LampHandlers, OpenLamps } from '../../actors/district/io/lamps.ts';
+import type { OpenSensors, SensorListener } from '../../actors/district/io/sensors.ts';
 import {
   createSubscriber,
   type StatusMessage,
@@ -19,8 +19,8 @@ import type { Events, PhasesInput } from '../../machines/signals/signal-control/
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
-import { planOf } from '../../protocol/cluster/free-plans.ts';
-import type { ModeReport } from '../../protocol/control-mode.ts';
+import { planOf } from '../../protocol/district/log/free-plans.ts';
+import type { ModeReport } from '../../protocol/district/status/control-mode.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import type { DistrictInputs } from './steering/steering.ts';

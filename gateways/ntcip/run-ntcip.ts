@@ -5,7 +5,7 @@
 
 import { AlarmTracker } from '../../actors/alarm-list/alarm-tracker.ts';
 import { realClock } from '../../actors/bus/clock.ts';
-import type { GreenwaveNode } from '../../actors/node/node-types.ts';
+import type { GreenwaveNode } from '../../actors/district/node/node-types.ts';
 import { cabinetFile, NTCIP_WRITER } from '../../formats/event-log/files/cabinet-files.ts';
 import type { AlarmKind } from '../../protocol/alarm-table.ts';
 import { createCause, HOST_CAUSE } from '../../protocol/alarms.ts';
@@ -13,7 +13,7 @@ import { digestOf } from '../../protocol/digest.ts';
 import type { NumberedIntersection } from '../../protocol/district/district.ts';
 import { stripIntersectionLabels } from '../../protocol/district/numbers.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import type { RunNodeOptions } from '../../runtime/host/run-node-options.ts';
 import { recordEvents } from '../event-recorder/event-recorder.ts';
 import type { Status } from './controller/status.ts';
@@ -62,7 +62,7 @@ export const runNtcip = async (options: NtcipOptions): Promise<RunningNtcip> => 
   let mode: ControlMode = 'monitoring';
 
   // Monitoring needs none of a node's code. Loading it later would interrupt the polls.
-  const nodeModule = steering && (await import('../../runtime/host/run-node.ts'));
+  const nodeModule = steering && (await import('../../runtime/district/host/run-node.ts'));
   const metrics: ControllerMetrics | undefined =
     options.metrics &&
     (await (

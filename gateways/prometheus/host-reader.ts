@@ -5,7 +5,7 @@
 import { existsSync } from 'node:fs';
 import { cabinetSocket, statusSocket } from '../../cabinet/host/address.ts';
 import { readSocketLines } from '../../cabinet/host/lines.ts';
-import { connectLocal } from '../../cabinet/host/local-socket.ts';
+import { connectLocal } from '../../platform/local-socket.ts';
 import {
   type LampsStatus,
   parseLineFromDriver,

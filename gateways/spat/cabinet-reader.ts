@@ -6,9 +6,9 @@
 import { existsSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { cabinetSocket, forecastSocket, statusSocket } from '../../cabinet/host/address.ts';
-import { hostClock } from '../../cabinet/host/host-clock.ts';
+import { hostClock } from '../../platform/host-clock.ts';
 import { readSocketLines } from '../../cabinet/host/lines.ts';
-import { connectLocal } from '../../cabinet/host/local-socket.ts';
+import { connectLocal } from '../../platform/local-socket.ts';
 import { DriverSubscription } from '../../cabinet/subscription.ts';
 import type { LineFromDriver } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import { type ForecastLine, parseForecastLine } from '../../protocol/cabinet/state-forecast.ts';

@@ -4,7 +4,7 @@
  * monotonic clock.
  */
 import { type ChildProcess, exec } from 'node:child_process';
-import { hostClock } from '../../cabinet/host/host-clock.ts';
+import { hostClock } from '../../platform/host-clock.ts';
 
 /** Succeeds while the kernel reports that a time service keeps the clock synchronised. */
 export const DEFAULT_CLOCK_CHECK =

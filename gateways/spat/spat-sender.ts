@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { isIPv6 } from 'node:net';
 import { setTimeout as wait } from 'node:timers/promises';
 import { cabinetSocket } from '../../cabinet/host/address.ts';
-import { hostClock } from '../../cabinet/host/host-clock.ts';
+import { hostClock } from '../../platform/host-clock.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { CabinetReader } from './cabinet-reader.ts';
 import { ClockMonitor } from './clock-monitor.ts';

@@ -7,7 +7,7 @@ import type { RequiredPermission } from './operator-limits.ts';
  * The signature that a command needs if the district has an operator key:
  * - `none`: any node may propose it.
  * - `operator`: the leader verifies an operator's signature.
- * - `endToEnd`: the affected cabinet also verifies it, which needs code in `actors/command-verification/`.
+ * - `endToEnd`: the affected cabinet also verifies it, which needs code in `actors/district/command-verification/`.
  */
 export type SignatureRule = 'none' | 'operator' | 'endToEnd';
 

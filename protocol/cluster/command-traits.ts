@@ -4,7 +4,7 @@ import type { CommandTraits, MemberFeature, SignatureRule } from './command-defi
 import { type Decoded, type DecodedKind, decodeCommand } from './decoded-command.ts';
 import { type Command, commandTable } from './log-commands.ts';
 import { findPermissionViolation, type OperatorLimits } from './operator-limits.ts';
-import { formatStoredText } from './order-text.ts';
+import { formatStoredText } from '../district/log/order-text.ts';
 
 const TRAITS: { readonly [K in DecodedKind]: CommandTraits<Decoded<K>> } = {
   ...commandTable,

@@ -12,7 +12,7 @@ import {
   store,
   term,
 } from './message-definition.ts';
-import { ORDERS_MAX } from './operator-orders.ts';
+import { ORDERS_MAX } from '../district/log/operator-orders.ts';
 import { batchSchema } from './replicated-actor.ts';
 import { localClockSchema } from './time-base.ts';
 

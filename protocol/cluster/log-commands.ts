@@ -12,16 +12,16 @@ import {
 } from '../district/district.ts';
 import { describeCycle, planSchema } from '../district/plan.ts';
 import { timetableSchema } from '../district/plan-timetable.ts';
-import { timingSchema } from '../district/timing.ts';
+import { timingSchema } from './timing.ts';
 import { count, type Static, type TSchema, Type } from '../schema.ts';
 import { auditFields, HISTORY_MAX, historyEntrySchema } from './audit.ts';
 import type { CommandDefinition, OverloadedDefinition } from './command-definition.ts';
-import { freeIntersectionsSchema, planOf } from './free-plans.ts';
+import { freeIntersectionsSchema, planOf } from '../district/log/free-plans.ts';
 import {
   changeIdSchema,
   changeoverSchema,
   intersectionChangeSchema,
-} from './intersection-change.ts';
+} from '../district/log/intersection-change.ts';
 import { followsSchema, mergeRecordSchema, mergesSchema } from './merge-record.ts';
 import { WHOLE_DISTRICT } from './operator-limits.ts';
 import {
@@ -31,13 +31,13 @@ import {
   orderGiveFields,
   orderSchema,
   targetsOf,
-} from './operator-orders.ts';
+} from '../district/log/operator-orders.ts';
 import {
   formatEndedOverride,
   formatOrderDuration,
   formatStoredOverride,
   formatTargets,
-} from './order-text.ts';
+} from '../district/log/order-text.ts';
 import {
   originSchema,
   positionSchema,
@@ -45,7 +45,7 @@ import {
   targetSchema,
   type Write,
   writeSchema,
-} from './registers.ts';
+} from '../district/log/registers.ts';
 import { actorStateSchema, receiptSchema } from './replicated-actor.ts';
 import {
   grantSchema,
@@ -54,7 +54,7 @@ import {
   rightOfWaySchema,
   timescaleFields,
   timescaleSchema,
-} from './right-of-way.ts';
+} from '../district/log/right-of-way.ts';
 import { contractStateSchema, listTimingChanges } from './timing-change.ts';
 
 export const VOTERS_MAX = 7;

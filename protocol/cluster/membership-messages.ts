@@ -1,6 +1,6 @@
 /** The messages that maintain the membership list, and that bootstrap a cluster. */
 
-import { discoverySchema, timingSchema } from '../district/timing.ts';
+import { discoverySchema, timingSchema } from './timing.ts';
 import { count, type Static, Type } from '../schema.ts';
 import { addressFields, milliseconds } from './event-fields.ts';
 import { MEMBERS_MAX, nameSchema, VOTERS_MAX, voterSchema } from './log-commands.ts';

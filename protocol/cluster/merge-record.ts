@@ -2,7 +2,7 @@
  * What the replicated state records about merges with other clusters of the district.
  * `machines/district/merge/merge.ts` contains the protocol and its safety argument.
  *
- * A record is a `merge.record` entry, or a `merge.step` (`./preempt-clear.ts`).
+ * A record is a `merge.record` entry, or a `merge.step` (`../district/log/preempt-clear.ts`).
  */
 import { GROUPS_MAX, idSchema, intersectionSchema } from '../district/district.ts';
 import { count, type Static, Type } from '../schema.ts';

@@ -7,9 +7,9 @@ import { detectorMessages } from './detector-messages.ts';
 import { keyMessages } from './key-messages.ts';
 import { membershipMessages } from './membership-messages.ts';
 import { mergeMessages } from './merge-messages.ts';
-import { signalMessages } from './signal-messages.ts';
-import { startupMessages } from './startup-messages.ts';
-import { statusMessages } from './status-messages.ts';
+import { signalMessages } from '../district/events/signal-messages.ts';
+import { startupMessages } from '../district/events/startup-messages.ts';
+import { statusMessages } from '../district/events/status-messages.ts';
 
 export const messages = {
   ...keyMessages,

@@ -24,7 +24,7 @@
  */
 import type { Problem } from '../assert.ts';
 import { digestOf } from '../digest.ts';
-import { checkTiming, type Timing, timingSchema } from '../district/timing.ts';
+import { checkTiming, type Timing, timingSchema } from './timing.ts';
 import { type Static, Type } from '../schema.ts';
 
 /**

@@ -29,7 +29,7 @@ import {
 import { nodesOf } from './queries.ts';
 import { type District, withDefaults } from './resolved-district.ts';
 import { checkTimeZone } from './time-zone.ts';
-import { checkTiming, lan, type Timing } from './timing.ts';
+import { checkTiming, lan, type Timing } from '../cluster/timing.ts';
 
 const districtValidator = schemaCheck(districtSchema);
 

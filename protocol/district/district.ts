@@ -9,7 +9,7 @@ import { laneSchema, numberedLaneSchema, numberField } from './lane.ts';
 import { INTERSECTION_NUMBER_MAX } from './number-limits.ts';
 import { holidaysField, numberedPlanSchema } from './plan.ts';
 import { configuredTimetableSchema } from './plan-timetable.ts';
-import { discoverySchema, timingSchema } from './timing.ts';
+import { discoverySchema, timingSchema } from '../cluster/timing.ts';
 
 export const CONTROLS = ['fixed', 'actuated', 'coordinated', 'adaptive'] as const;
 export type Control = (typeof CONTROLS)[number];

@@ -8,7 +8,7 @@ import type { Border, DistrictFile, Intersection, Link, Numbered } from './distr
 import { isNumbered, stripIntersectionLabels, stripPlanLabels } from './numbers.ts';
 import type { ConfiguredPlan } from './plan.ts';
 import type { Timetable } from './plan-timetable.ts';
-import { type Discovery, discoveryDefault, lan, type Timing } from './timing.ts';
+import { type Discovery, discoveryDefault, lan, type Timing } from '../cluster/timing.ts';
 
 /**
  * A validated district with all defaults filled in, as returned by `readDistrict` and

@@ -3,7 +3,7 @@
  * alarms also end with each election, so they do not show a leader that is lost again and again.
  */
 import type { Clock } from '../../actors/bus/clock.ts';
-import type { GreenwaveNode } from '../../actors/node/node.ts';
+import type { GreenwaveNode } from '../../actors/district/node/node.ts';
 import { valueAt } from '../../machines/collections/immutable-map.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import { DETECTION_MS, DURATION_MS, type Occurrences, recordFaults } from './fault-reports.ts';

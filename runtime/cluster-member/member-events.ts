@@ -4,7 +4,7 @@
  */
 import type { Emitted, Fact } from '../../protocol/cluster/event.ts';
 import { facts } from '../../protocol/cluster/local-events.ts';
-import { UNJOURNALED_FACTS } from '../../protocol/journal/journal.ts';
+import { UNJOURNALED_FACTS } from '../../protocol/district/journal/journal.ts';
 
 interface Listeners {
   readonly id: string;

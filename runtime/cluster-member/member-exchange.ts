@@ -4,7 +4,7 @@
  */
 import type { AnyEventObject } from 'xstate';
 import type { Clock } from '../../actors/bus/clock.ts';
-import type { GreenwaveNode } from '../../actors/node/node.ts';
+import type { GreenwaveNode } from '../../actors/district/node/node.ts';
 import type {
   ApplicationEvent,
   ClusterEvent,

@@ -2,8 +2,8 @@
  * Words the faults of the network and of the leadership for an application. The diagnosis is that of
  * the node's alarms. Only the advice that differs from a cabinet's is added here.
  */
-import type { GreenwaveNode } from '../../actors/node/node.ts';
-import { readQuorumStatus } from '../../actors/observability/roster-view.ts';
+import type { GreenwaveNode } from '../../actors/district/node/node.ts';
+import { readQuorumStatus } from '../../actors/node/roster-view.ts';
 import type { AlarmKind } from '../../protocol/alarm-table.ts';
 import type { Alarm, Explanation } from '../../protocol/alarms.ts';
 import type { Fault } from './fault-reports.ts';

@@ -5,7 +5,7 @@
  */
 import type { AnyActorRef } from 'xstate';
 import type { Clock } from '../../actors/bus/clock.ts';
-import type { GreenwaveNode } from '../../actors/node/node.ts';
+import type { GreenwaveNode } from '../../actors/district/node/node.ts';
 import { createRequestListener } from '../departure/retirement-requests.ts';
 import type { IncarnationIo } from '../host/node-host.ts';
 import type { FaultWatch } from './fault-watch.ts';

@@ -1,8 +1,8 @@
 /** Connects `machines/cluster/member-lifecycle/rejoin.ts` to one incarnation of a member. */
 import { createActor } from 'xstate';
 import type { Clock } from '../../actors/bus/clock.ts';
-import type { GreenwaveNode } from '../../actors/node/node.ts';
-import { readRosterView } from '../../actors/observability/roster-view.ts';
+import type { GreenwaveNode } from '../../actors/district/node/node.ts';
+import { readRosterView } from '../../actors/node/roster-view.ts';
 import { lastIndexOf, lastTermOf } from '../../machines/cluster/consensus/log.ts';
 import {
   type OwnLog,

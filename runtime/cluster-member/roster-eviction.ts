@@ -6,7 +6,7 @@
  * room is made in advance, because a node does not retry after a refusal.
  */
 import type { Clock } from '../../actors/bus/clock.ts';
-import { readRosterView } from '../../actors/observability/roster-view.ts';
+import { readRosterView } from '../../actors/node/roster-view.ts';
 import { tentativeState } from '../../machines/cluster/consensus/replica-state.ts';
 import { valueAt } from '../../machines/collections/immutable-map.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';

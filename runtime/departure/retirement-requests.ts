@@ -7,8 +7,8 @@
  * nodes that leave together would each count on the others to stay.
  */
 import type { Clock } from '../../actors/bus/clock.ts';
-import type { GreenwaveNode } from '../../actors/node/node.ts';
-import { readRosterView } from '../../actors/observability/roster-view.ts';
+import type { GreenwaveNode } from '../../actors/district/node/node.ts';
+import { readRosterView } from '../../actors/node/roster-view.ts';
 import type { RosterView } from '../../machines/district/alarms/watcher.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import type { Command, Voter } from '../../protocol/cluster/log-commands.ts';

@@ -17,7 +17,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { changeOwner } from '../../cabinet/host/file-owner.ts';
+import { changeOwner } from '../../platform/file-owner.ts';
 
 /** The contents of a file, or a function that returns them in chunks. It may be called repeatedly. */
 export type Contents = string | Uint8Array | (() => Iterable<string | Uint8Array>);

@@ -8,7 +8,7 @@
  */
 import { closeSync, mkdirSync, openSync, readSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { replacePrivateFilesSync } from '../../cabinet/host/durable-file.ts';
+import { replacePrivateFilesSync } from '../../platform/durable-file.ts';
 import { type Contents, listChunks, replaceContents } from './file-replacement.ts';
 import { assertNoKey, readHead } from './key-protection.ts';
 import { OperatorError } from './operator-error.ts';

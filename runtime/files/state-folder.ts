@@ -7,7 +7,7 @@
 
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { makePrivateFolder } from '../../cabinet/host/private-folder.ts';
+import { makePrivateFolder } from '../../platform/private-folder.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { checkWritableFolder, formatWriteError } from './system-errors.ts';

@@ -14,7 +14,7 @@ import {
   statSync,
 } from 'node:fs';
 import { dirname } from 'node:path';
-import { changeOwner, findOtherOwner } from '../../cabinet/host/file-owner.ts';
+import { changeOwner, findOtherOwner } from '../../platform/file-owner.ts';
 import { OperatorError } from './operator-error.ts';
 
 const CAUSES: Readonly<Record<string, string>> = {

@@ -5,7 +5,7 @@
 import { appendFile, open, readdir, readFile, rename, rm, stat, truncate } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { writeLatch } from '../../cabinet/file-latch.ts';
-import { createDirectory, writeOrRemove } from '../../cabinet/host/durable-file.ts';
+import { createDirectory, writeOrRemove } from '../../platform/durable-file.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 
 export type DiskJob =
@@ -84,7 +84,7 @@ const runJobNow = async (
   if (job.kind === 'read') return readText(job.file);
   if (job.kind === 'readAll') return JSON.stringify(await readAll(job.folder, job.suffix));
   if (job.kind === 'readIntersection') {
-    const { readIntersection } = await import('../files/intersection-file.ts');
+    const { readIntersection } = await import('../district/files/intersection-file.ts');
     return JSON.stringify(readIntersection(job.file, job.id, job.installed));
   }
   if (job.kind === 'report') return storeReport(job.folder, job.name, job.text);

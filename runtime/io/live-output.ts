@@ -6,7 +6,7 @@
 import { fstatSync } from 'node:fs';
 import { Writable } from 'node:stream';
 import { isatty } from 'node:tty';
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { type IoProcess, type OutputSink, openIo } from './io-process.ts';
 import { layOutText, type StreamName } from './text-layout.ts';
 

@@ -8,12 +8,12 @@
 
 import { closeSync, fstatSync, openSync, realpathSync, statSync } from 'node:fs';
 import { isatty } from 'node:tty';
-import { createPrivateFileSync, replacePrivateFilesSync } from '../../cabinet/host/durable-file.ts';
+import { createPrivateFileSync, replacePrivateFilesSync } from '../../platform/durable-file.ts';
 import type { Problem } from '../../protocol/assert.ts';
 import { formatSchemaError } from '../../protocol/district/check-district.ts';
 import { JSON_LIMITS } from '../../protocol/district/file-limits.ts';
 import type { SchemaCheck } from '../../protocol/schema-check.ts';
-import { problemsError, unreadableFileError } from '../files/district-file.ts';
+import { problemsError, unreadableFileError } from '../district/files/district-file.ts';
 import { readDescriptorUpTo } from '../files/file-content.ts';
 import { createSizeError, parseBytes } from '../files/json-text.ts';
 import { OperatorError } from '../files/operator-error.ts';

@@ -9,9 +9,9 @@
 
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { createPrivateFileSync, replaceFile } from '../../cabinet/host/durable-file.ts';
-import { findOtherOwner } from '../../cabinet/host/file-owner.ts';
-import { makePrivateFolder } from '../../cabinet/host/private-folder.ts';
+import { createPrivateFileSync, replaceFile } from '../../platform/durable-file.ts';
+import { findOtherOwner } from '../../platform/file-owner.ts';
+import { makePrivateFolder } from '../../platform/private-folder.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import { OperatorError, UnavailableError } from '../files/operator-error.ts';
 import { stateFolder } from '../files/state-folder.ts';

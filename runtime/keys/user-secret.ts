@@ -5,14 +5,14 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { createPrivateFileSync } from '../../cabinet/host/durable-file.ts';
-import { findOtherOwner } from '../../cabinet/host/file-owner.ts';
+import { createPrivateFileSync } from '../../platform/durable-file.ts';
+import { findOtherOwner } from '../../platform/file-owner.ts';
 import {
   createRuntimeFolder,
   isPrivateFolder,
   locateRuntimeFolder,
   makePrivateFolder,
-} from '../../cabinet/host/private-folder.ts';
+} from '../../platform/private-folder.ts';
 import { messageOf } from '../../protocol/error-message.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { stateFolder } from '../files/state-folder.ts';

@@ -1,6 +1,6 @@
 /** Runs the member of a replicated actor, and reduces its node to what the replication needs. */
 import { createActor } from 'xstate';
-import type { GreenwaveNode } from '../../actors/node/node.ts';
+import type { GreenwaveNode } from '../../actors/district/node/node.ts';
 import { termAt } from '../../machines/cluster/consensus/log.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
 import type { Command } from '../../protocol/cluster/log-commands.ts';

@@ -8,7 +8,7 @@
  */
 import { readdir, rename, rm } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
-import { createDirectory, syncDirectory } from '../../cabinet/host/durable-file.ts';
+import { createDirectory, syncDirectory } from '../../platform/durable-file.ts';
 import { isLeftover } from './kept-files.ts';
 import { CONFIRMED_FILE } from './last-confirmed.ts';
 import { isLevelFile } from './store-files.ts';

@@ -10,7 +10,7 @@
  */
 import { constants, copyFile, link, open, readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { createDirectory, syncDirectory, syncFile } from '../../cabinet/host/durable-file.ts';
+import { createDirectory, syncDirectory, syncFile } from '../../platform/durable-file.ts';
 import { isLevelFile } from './store-files.ts';
 
 const DRAFT = 'KEPT-draft';

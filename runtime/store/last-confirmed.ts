@@ -11,7 +11,7 @@
 import { constants } from 'node:fs';
 import { type FileHandle, open, stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { syncDirectory, syncFile } from '../../cabinet/host/durable-file.ts';
+import { syncDirectory, syncFile } from '../../platform/durable-file.ts';
 import { decodeRecord, encodeRecord } from './checksummed-record.ts';
 
 export const CONFIRMED_FILE = 'CONFIRMED';

@@ -7,7 +7,7 @@
  */
 import type { Stored } from '../../machines/stored-state.ts';
 import { commandTable } from '../../protocol/cluster/log-commands.ts';
-import { ORDER_KINDS } from '../../protocol/cluster/operator-orders.ts';
+import { ORDER_KINDS } from '../../protocol/district/log/operator-orders.ts';
 import { OperatorError } from '../files/operator-error.ts';
 
 /** The newest format that this release can read. A store without a number has format 1. */

@@ -7,8 +7,8 @@
  */
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { replacePrivateFilesSync } from '../../cabinet/host/durable-file.ts';
-import { findOtherOwner } from '../../cabinet/host/file-owner.ts';
+import { replacePrivateFilesSync } from '../../platform/durable-file.ts';
+import { findOtherOwner } from '../../platform/file-owner.ts';
 import { OperatorError, UnavailableError } from '../files/operator-error.ts';
 import { describeCause, formatWriteError } from '../files/system-errors.ts';
 import type { Keyring } from '../keys/authentication/keyring.ts';

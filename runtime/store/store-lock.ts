@@ -15,7 +15,7 @@ import type { Dir } from 'node:fs';
 import { open, opendir, stat, symlink } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { join, resolve } from 'node:path';
-import { changeOwner, findOtherOwner } from '../../cabinet/host/file-owner.ts';
+import { changeOwner, findOtherOwner } from '../../platform/file-owner.ts';
 import { loadLevel } from './level-module.ts';
 import { removeScratchFolders, type ScratchOwner, withScratchFolder } from './scratch-folder.ts';
 import { isLocked, StoreInUseError } from './store-errors.ts';

@@ -5,7 +5,7 @@
  */
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { syncDirectory } from '../../cabinet/host/durable-file.ts';
+import { syncDirectory } from '../../platform/durable-file.ts';
 
 export const STORE_MARK = 'CREATED';
 

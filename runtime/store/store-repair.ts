@@ -2,7 +2,7 @@
  * Writes into a reopened store what the previous incarnation had only in memory, before the next
  * one starts from it. That incarnation has ended by then, so it votes no more.
  *
- * - A store with a history gets the overrides that the node followed (`actors/node/unstored-orders.ts`).
+ * - A store with a history gets the overrides that the node followed (`actors/district/node/unstored-orders.ts`).
  *   Its vote and its log stay those of the disk.
  * - A store without one gets everything that a substitute in memory held, including its id. No other
  *   copy of that store exists, and a lone node has no other copy of its cluster.
@@ -12,7 +12,7 @@
  * corrupt, the node continues with a new one and the status `damagedStore`.
  */
 import type { Batch, Store } from '../../actors/io/storage.ts';
-import { type SelectAdditions, toAdditionPuts } from '../../actors/node/unstored-orders.ts';
+import { type SelectAdditions, toAdditionPuts } from '../../actors/district/node/unstored-orders.ts';
 import type { Stored } from '../../machines/stored-state.ts';
 import { isRetained, type RetainedStore, recover } from './retained-store.ts';
 import { holdsHistory } from './store-opening.ts';

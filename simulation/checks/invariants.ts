@@ -21,7 +21,7 @@ import type { Intersection } from '../../protocol/district/district.ts';
 import {
   createWaitingLimitChecker,
   type WaitingLimitChecker,
-} from '../../protocol/journal/waiting-limit-checker.ts';
+} from '../../protocol/district/journal/waiting-limit-checker.ts';
 import { CallChecker, callInvariants } from './call-invariants.ts';
 import {
   type ClusterRecord,

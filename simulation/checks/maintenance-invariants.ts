@@ -10,7 +10,7 @@ import { HISTORY_MAX, readAudit } from '../../protocol/cluster/audit.ts';
 import { decodeCommand } from '../../protocol/cluster/decoded-command.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import { type Command, requestIdOf, type State } from '../../protocol/cluster/log-commands.ts';
-import { orderedLamps, targetsOf } from '../../protocol/cluster/operator-orders.ts';
+import { orderedLamps, targetsOf } from '../../protocol/district/log/operator-orders.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';

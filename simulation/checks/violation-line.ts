@@ -1,5 +1,5 @@
 /** Explains a violation in a sentence, as a journal line. */
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { type InvariantName, invariants, type Violation } from './invariants.ts';
 
 /** The invariants whose messages have the violating node as their implied subject. */

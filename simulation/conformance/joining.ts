@@ -5,7 +5,7 @@
 
 import type { Message, MessageType } from '../../protocol/cluster/messages.ts';
 import { listMissingFeatures } from '../../protocol/cluster/required-features.ts';
-import { contractDigest } from '../../protocol/district/timing.ts';
+import { contractDigest } from '../../protocol/cluster/timing.ts';
 import { checkHeartbeat, checkResponse, exchange, GRACE_PERIOD_MS } from './exchange.ts';
 import { isOfType, type ReceivedMessage } from './recorder.ts';
 import type { Script } from './script-runner.ts';

@@ -12,7 +12,7 @@ import { nodeMachines } from '../../machines/node.ts';
 import type { BusEvent, Emitted } from '../../protocol/cluster/event.ts';
 import type { Message } from '../../protocol/cluster/messages.ts';
 import type { Send } from '../../protocol/cluster/requests.ts';
-import type { Timing } from '../../protocol/district/timing.ts';
+import type { Timing } from '../../protocol/cluster/timing.ts';
 
 export interface ReferenceNodeOptions {
   readonly id: string;

@@ -2,7 +2,7 @@
  * The journal lines for injected faults, which are recorded under the node name `city`. The simulation
  * and the supervisor of real processes write the same lines, and the web UI reads their `fault`.
  */
-import type { InjectedFault } from '../../protocol/journal/injected-fault.ts';
+import type { InjectedFault } from '../../protocol/district/journal/injected-fault.ts';
 import type { Faults } from '../../transport/simulated/memory.ts';
 
 export interface FaultLine {

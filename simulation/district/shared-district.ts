@@ -9,7 +9,7 @@
 
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
-import { discoveryDefault, lan } from '../../protocol/district/timing.ts';
+import { discoveryDefault, lan } from '../../protocol/cluster/timing.ts';
 import { createCrossroads, createLinks, createSignalGroup } from './generated-district.ts';
 import { createRandom } from './random.ts';
 

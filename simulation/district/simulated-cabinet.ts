@@ -2,7 +2,7 @@
  * A simulated cabinet: the real lamp driver, running on the clock of the cabinet's host, and its
  * connections to nodes. Like a real driver, it keeps running when its node stalls or crashes.
  */
-import type { LampHandlers, OpenLamps } from '../../actors/io/lamps.ts';
+import type { LampHandlers, OpenLamps } from '../../actors/district/io/lamps.ts';
 import { createDriver, type Driver } from '../../cabinet/driver.ts';
 import { CabinetInputs } from '../../cabinet/inputs.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';

@@ -10,7 +10,7 @@ import type { MessageAuthenticator } from '../../protocol/cluster/message-authen
 import type { Intersection } from '../../protocol/district/district.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import type { MemoryNetwork } from '../../transport/simulated/memory.ts';
 import type { Invariants } from '../checks/invariants.ts';
 import { createDirectForecasts } from './direct-forecasts.ts';
@@ -127,7 +127,7 @@ class IntersectionLamps {
 
 /**
  * Creates an observer on a host of its own. The invariant checker ignores its events. As in
- * `runtime/operator/observer-node.ts`, it restarts with an empty log when it moves to another
+ * `runtime/district/operator/observer-node.ts`, it restarts with an empty log when it moves to another
  * cluster, and when its log conflicts with the leader's.
  *
  * @param start Starts the observer's next incarnation.

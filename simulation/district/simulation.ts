@@ -16,7 +16,7 @@ import type { MessageAuthenticator } from '../../protocol/cluster/message-authen
 import { withLabels } from '../../protocol/district/numbers.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { type Bandwidth, type Faults, MemoryNetwork } from '../../transport/simulated/memory.ts';
 import { compiledNodeMachines } from '../../xstate-tools/compiler/compiled-copies.ts';
 import { Invariants } from '../checks/invariants.ts';

@@ -5,7 +5,7 @@
  * and vehicle forecasts keep their intervals.
  */
 import type { District } from '../../protocol/district/resolved-district.ts';
-import type { Timing } from '../../protocol/district/timing.ts';
+import type { Timing } from '../../protocol/cluster/timing.ts';
 
 const SLOWDOWN = 50;
 

@@ -1,5 +1,5 @@
 /** Preemptions that meet a failure. `checks/call-invariants.ts` checks that they end on time. */
-import { callId } from '../../protocol/cluster/route.ts';
+import { callId } from '../../protocol/district/log/route.ts';
 import { CALL_TOLERANCE_MS } from '../checks/call-invariants.ts';
 import type { Scene } from './incident-scene.ts';
 import { converge } from './incident-settlement.ts';

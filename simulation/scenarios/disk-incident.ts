@@ -6,7 +6,7 @@
  * cut, it does so only if the cabinet has reported the order as stored. The invariant *orders hold*
  * therefore judges both the repair and that report.
  */
-import { orderedLamps } from '../../protocol/cluster/operator-orders.ts';
+import { orderedLamps } from '../../protocol/district/log/operator-orders.ts';
 import type { Field } from './incident-field.ts';
 import { withOperator } from './incident-operator.ts';
 import { CONTACT_MS, recoverOneOf, type Scene, START_UP_MS } from './incident-scene.ts';

@@ -52,7 +52,7 @@ export const expectStart = async (field: Field, nodes: readonly string[]): Promi
 
 /**
  * After a power cut, some hosts have no link and therefore no address. As in
- * `runtime/late-address.ts`, a node whose store holds the log runs as if cut off, and a node on an
+ * `runtime/district/late-address.ts`, a node whose store holds the log runs as if cut off, and a node on an
  * empty board starts only when the address appears.
  */
 export const bootWithoutLink = async (scene: Scene) => {

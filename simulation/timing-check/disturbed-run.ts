@@ -4,7 +4,7 @@
  */
 import { isGreen, isOutOfService } from '../../protocol/cabinet/lamp.ts';
 import type { Command } from '../../protocol/cluster/log-commands.ts';
-import type { Order } from '../../protocol/cluster/operator-orders.ts';
+import type { Order } from '../../protocol/district/log/operator-orders.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import { findBrokenRules, formatTime, listAllReds } from './rules-oracle.ts';
 import type { Setup } from './setup.ts';

@@ -1,6 +1,6 @@
 /** Summarises the runs of a traffic study by scenario and configuration, over their seeds. */
 
-import type { RetimingExclusion } from '../../protocol/retiming-exclusion.ts';
+import type { RetimingExclusion } from '../../protocol/district/status/retiming-exclusion.ts';
 import { findInvalidReason } from './invalid-run.ts';
 import { compareRisks, type RiskChanges } from './risk-changes.ts';
 import { roundNumbers } from './rounded-figures.ts';

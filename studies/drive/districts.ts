@@ -1,9 +1,9 @@
 /** Runs one simulation for each district of a scenario and keeps them at the same virtual time. */
-import { readRetimingExclusions } from '../../actors/observability/retiming-view.ts';
+import { readRetimingExclusions } from '../../actors/district/observability/retiming-view.ts';
 import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
-import type { RetimingExclusion } from '../../protocol/retiming-exclusion.ts';
+import type { RetimingExclusion } from '../../protocol/district/status/retiming-exclusion.ts';
 import { Simulation, type SimulationOptions } from '../../simulation/district/simulation.ts';
 
 export class Districts {

@@ -16,7 +16,7 @@ import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
 import { numbersOf } from '../../protocol/district/numbers.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import {
   assertNotMisdirected,
   assertReplaceable,

@@ -1,7 +1,7 @@
 /** The options of a SUMO run, with the defaults and limits that `greenwave drive` also uses. */
 
 import { INTERSECTIONS_MAX } from '../../protocol/district/district.ts';
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { assertInRange, assertOneOf } from '../../runtime/option-checks.ts';
 import { type DetectionSpec, parseDetection } from './detection/detection-spec.ts';
 import {

@@ -2,8 +2,8 @@
  * Measures the time that intersections spend below their preferred control mode. It samples the
  * stage controllers directly, because a journal would slow the run down.
  */
-import { followsPhases } from '../../actors/observability/node-forecast.ts';
-import { MODE_REASONS, type ModeReport } from '../../protocol/control-mode.ts';
+import { followsPhases } from '../../actors/district/observability/node-forecast.ts';
+import { MODE_REASONS, type ModeReport } from '../../protocol/district/status/control-mode.ts';
 import { CONTROLS, type Intersection } from '../../protocol/district/district.ts';
 import { formatList } from '../../protocol/list-text.ts';
 import type { Simulation } from '../../simulation/district/simulation.ts';

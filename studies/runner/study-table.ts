@@ -1,6 +1,6 @@
 /** Formats the means of a traffic study as tables. */
 
-import { formatExclusion } from '../../protocol/retiming-exclusion.ts';
+import { formatExclusion } from '../../protocol/district/status/retiming-exclusion.ts';
 import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
 import {
   type BaselineComparison,

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 
 test('createNode can be bundled for the browser without any Node.js module', async () => {
   const warnings: string[] = [];
-  const entry = fileURLToPath(new URL('../../actors/node/node.ts', import.meta.url));
+  const entry = fileURLToPath(new URL('../../actors/district/node/node.ts', import.meta.url));
   const built = await build({
     configFile: false,
     logLevel: 'silent',

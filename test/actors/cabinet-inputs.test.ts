@@ -2,8 +2,8 @@
  * Tests that an operator override replaces a cabinet input for as long as the override is active.
  */
 import { expect, test } from 'vitest';
-import { CabinetInputs } from '../../actors/io/cabinet-inputs.ts';
-import type { Order } from '../../protocol/cluster/operator-orders.ts';
+import { CabinetInputs } from '../../actors/district/io/cabinet-inputs.ts';
+import type { Order } from '../../protocol/district/log/operator-orders.ts';
 
 const createInputs = () => {
   const changes: string[] = [];

@@ -1,8 +1,8 @@
 /** Tests which node's log `status` believes about the orders of intersections that it cannot reach. */
 import { expect, test } from 'vitest';
-import { computeStatus } from '../../runtime/operator/district-status.ts';
-import { StatusListener } from '../../runtime/operator/status-listener.ts';
-import { createSurveyRequest } from '../../runtime/operator/status-survey.ts';
+import { computeStatus } from '../../runtime/district/operator/district-status.ts';
+import { StatusListener } from '../../runtime/district/operator/status-listener.ts';
+import { createSurveyRequest } from '../../runtime/district/operator/status-survey.ts';
 import { startDistrict } from './fault-tolerance.ts';
 import { COMMITTED, darkOrder, type FaultyDistrict } from './faulty-district.ts';
 

@@ -3,9 +3,9 @@ import { expect, test } from 'vitest';
 import { formatJournalLine } from '../../cli/output/journal-text.ts';
 import { formatStatusLines } from '../../cli/output/status-text.ts';
 import type { InboundMessage } from '../../protocol/cluster/event.ts';
-import { formatMode } from '../../protocol/control-mode.ts';
-import { computeStatus } from '../../runtime/operator/district-status.ts';
-import { ReceivedStatuses } from '../../runtime/operator/received-statuses.ts';
+import { formatMode } from '../../protocol/district/status/control-mode.ts';
+import { computeStatus } from '../../runtime/district/operator/district-status.ts';
+import { ReceivedStatuses } from '../../runtime/district/operator/received-statuses.ts';
 import { applyLine } from '../../visualizer/model/apply-line.ts';
 import {
   createEmptyView,

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { createActor } from 'xstate';
 import { storageActor, volatileStore } from '../../actors/io/storage.ts';
-import { createNode } from '../../actors/node/node.ts';
+import { createNode } from '../../actors/district/node/node.ts';
 import { ConfigError } from '../../protocol/assert.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 import { createDistrictConfig, TestDistrict } from './test-district.ts';

@@ -1,8 +1,8 @@
 /** Compares the tolerance that `status` promises with what a district survives. */
 import { expect } from 'vitest';
 import type { InboundMessage } from '../../protocol/cluster/event.ts';
-import { computeStatus } from '../../runtime/operator/district-status.ts';
-import { ReceivedStatuses } from '../../runtime/operator/received-statuses.ts';
+import { computeStatus } from '../../runtime/district/operator/district-status.ts';
+import { ReceivedStatuses } from '../../runtime/district/operator/received-statuses.ts';
 import { createRandom } from '../../simulation/district/random.ts';
 import { COMMITTED, darkOrder, FaultyDistrict } from './faulty-district.ts';
 

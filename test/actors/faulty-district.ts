@@ -1,8 +1,8 @@
 /** A test district whose stores survive restarts, and can be copied, restored, filled and frozen. */
 
 import { type Store, volatileStore } from '../../actors/io/storage.ts';
-import type { GreenwaveNode } from '../../actors/node/node.ts';
-import { readQuorumStatus } from '../../actors/observability/roster-view.ts';
+import type { GreenwaveNode } from '../../actors/district/node/node.ts';
+import { readQuorumStatus } from '../../actors/node/roster-view.ts';
 import type { CommandOutcome } from '../../actors/requests/command-submitter.ts';
 import type { Replica } from '../../machines/cluster/consensus/replica-state.ts';
 import type { Command } from '../../protocol/cluster/log-commands.ts';

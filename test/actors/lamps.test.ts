@@ -1,6 +1,6 @@
 /** Tests when a node may start sending commands to its lamp driver. */
 import { expect, test } from 'vitest';
-import { lan } from '../../protocol/district/timing.ts';
+import { lan } from '../../protocol/cluster/timing.ts';
 import { TestDistrict } from './test-district.ts';
 
 test('a node sends no lamp commands until it has checked that no other node uses its id', async () => {

@@ -1,7 +1,7 @@
 /** Tests that an observer fetches the history only if it needs it. */
 import { expect, test } from 'vitest';
 import { decode } from '../../protocol/cluster/codec.ts';
-import { createObserverNode } from '../../runtime/operator/observer-node.ts';
+import { createObserverNode } from '../../runtime/district/operator/observer-node.ts';
 import { COMMITTED, darkOrder, FaultyDistrict, replicaOf } from './faulty-district.ts';
 
 test('two observers that fetch at once get the same state, with and without its history', async () => {

@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import { decode, encode } from '../../protocol/cluster/codec.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
-import { contractDigest } from '../../protocol/district/timing.ts';
-import { createObserverNode } from '../../runtime/operator/observer-node.ts';
+import { contractDigest } from '../../protocol/cluster/timing.ts';
+import { createObserverNode } from '../../runtime/district/operator/observer-node.ts';
 import { COMMITTED, darkOrder, FaultyDistrict, replicaOf } from './faulty-district.ts';
 
 const NODES = ['n1', 'n2', 'n3'];

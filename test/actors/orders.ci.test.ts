@@ -1,7 +1,7 @@
 /** Tests that an input override takes effect on a node's lamps and is reported to observers. */
 import { expect, test } from 'vitest';
 import type { InboundMessageOf } from '../../protocol/cluster/event.ts';
-import type { Order } from '../../protocol/cluster/operator-orders.ts';
+import type { Order } from '../../protocol/district/log/operator-orders.ts';
 import { TestDistrict } from './test-district.ts';
 
 test('a preempt input that is forced on holds its green until the override ends, and observers see the override and the lamps', async () => {

@@ -1,6 +1,6 @@
 /** Tests a new district in which one node lacks a required feature. */
 import { expect, test } from 'vitest';
-import { createNode } from '../../runtime/create-node.ts';
+import { createNode } from '../../runtime/district/create-node.ts';
 import { replicaOf } from './faulty-district.ts';
 import { TestDistrict } from './test-district.ts';
 

@@ -4,7 +4,7 @@
  */
 import { expect, test, vi } from 'vitest';
 import { decode } from '../../protocol/cluster/codec.ts';
-import { createNode } from '../../runtime/create-node.ts';
+import { createNode } from '../../runtime/district/create-node.ts';
 import type { Keyring } from '../../runtime/keys/authentication/keyring.ts';
 import type { Transport } from '../../transport/transport.ts';
 import { TestRoot } from '../runtime/keys/test-root.ts';

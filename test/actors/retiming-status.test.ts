@@ -2,9 +2,9 @@
 import { expect, test } from 'vitest';
 import { formatStatusLines } from '../../cli/output/status-text.ts';
 import type { InboundMessage } from '../../protocol/cluster/event.ts';
-import { formatExclusion } from '../../protocol/retiming-exclusion.ts';
-import { computeStatus } from '../../runtime/operator/district-status.ts';
-import { ReceivedStatuses } from '../../runtime/operator/received-statuses.ts';
+import { formatExclusion } from '../../protocol/district/status/retiming-exclusion.ts';
+import { computeStatus } from '../../runtime/district/operator/district-status.ts';
+import { ReceivedStatuses } from '../../runtime/district/operator/received-statuses.ts';
 import { TestDistrict } from './test-district.ts';
 
 test('the status names the intersections that the leader does not retime, and why', async () => {

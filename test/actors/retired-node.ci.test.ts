@@ -1,7 +1,7 @@
 /** Tests that commands reach the district, and not the old cluster of a node that it has retired. */
 import { expect, test } from 'vitest';
 import { buildRetireCommand } from '../../protocol/cluster/roster.ts';
-import { buildRecoveredStore } from '../../runtime/store/new-cluster.ts';
+import { buildRecoveredStore } from '../../runtime/district/store/new-cluster.ts';
 import { COMMITTED, darkOrder, FaultyDistrict } from './faulty-district.ts';
 
 const RETIRED = { outcome: 'refused', problems: [expect.stringMatching(/^n1 is retired/)] };

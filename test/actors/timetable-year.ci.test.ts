@@ -9,7 +9,7 @@ import { selectNextPlan } from '../../machines/signals/coordination/plan-selecti
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import type { ConfiguredPlan } from '../../protocol/district/plan.ts';
-import { lan } from '../../protocol/district/timing.ts';
+import { lan } from '../../protocol/cluster/timing.ts';
 import { MachineRunner, only } from '../machines/machine-runner.ts';
 import { crossroads } from '../machines/signals/signal-control/two-stage-intersection.ts';
 import { sized } from '../size.ts';

@@ -3,7 +3,7 @@ import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { bootstrapAlone } from '../../runtime/ad-hoc/id-claim.ts';
+import { bootstrapAlone } from '../../runtime/district/ad-hoc/id-claim.ts';
 import { discoveryPort, type Process, Sandbox } from '../e2e/processes.ts';
 
 const AGREEMENT_MS = 5_000;

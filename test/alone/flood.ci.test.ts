@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
 import type { Fact } from '../../protocol/cluster/event.ts';
-import { discoveryDefault } from '../../protocol/district/timing.ts';
+import { discoveryDefault } from '../../protocol/cluster/timing.ts';
 import { crossroads } from '../e2e/crossroads.ts';
 import { type RunningDistrict, startDistrict } from '../e2e/district.ts';
 import { discoveryPort, type Process, Sandbox } from '../e2e/processes.ts';

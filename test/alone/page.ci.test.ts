@@ -8,7 +8,7 @@ import { connect, type Socket } from 'node:net';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { WebSocket, WebSocketServer } from 'ws';
 import { NETWORK_ACTIONS } from '../../cli/up/fault-controller.ts';
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { createDistrict } from '../../simulation/district/generated-district.ts';
 import type { ServerMessage } from '../../visualizer/model/stream-messages.ts';
 import { PageStream } from '../../visualizer/server/page-stream.ts';

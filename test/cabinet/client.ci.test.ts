@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { connectLamps } from '../../cabinet/client.ts';
 import { ClockComparison } from '../../cabinet/clock-comparison.ts';
-import { hostClock, hostTimestamp } from '../../cabinet/host/host-clock.ts';
+import { hostClock, hostTimestamp } from '../../platform/host-clock.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
 import { type Cabinet, openCabinet } from '../../cabinet/server.ts';
 import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';

@@ -8,7 +8,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { readSocketLines } from '../../cabinet/host/lines.ts';
-import { connectLocal } from '../../cabinet/host/local-socket.ts';
+import { connectLocal } from '../../platform/local-socket.ts';
 import {
   parseLineFromDriver,
   serialiseLampLine,

@@ -11,7 +11,7 @@ import {
 } from '../../cabinet/hardware/hardware.ts';
 import { LampOutput } from '../../cabinet/hardware/lamp-output.ts';
 import { checkHardware } from '../../cabinet/hardware/lamp-test.ts';
-import { hostClock, hostTimestamp } from '../../cabinet/host/host-clock.ts';
+import { hostClock, hostTimestamp } from '../../platform/host-clock.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
 import { openCabinet } from '../../cabinet/server.ts';
 import type { Lamp, Lamps } from '../../protocol/cabinet/lamp.ts';

@@ -8,7 +8,7 @@ import { dirname, join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { fileHardware, findWiringWarnings } from '../../cabinet/hardware/file-hardware.ts';
 import { CabinetError } from '../../cabinet/host/address.ts';
-import { hostClock, hostTimestamp } from '../../cabinet/host/host-clock.ts';
+import { hostClock, hostTimestamp } from '../../platform/host-clock.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
 import { openCabinet } from '../../cabinet/server.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';

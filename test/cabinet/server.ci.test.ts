@@ -11,8 +11,8 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { OperatorAuthenticator } from '../../cabinet/connected-client.ts';
 import { CabinetError, cabinetSocket } from '../../cabinet/host/address.ts';
-import { hostClock, hostTimestamp } from '../../cabinet/host/host-clock.ts';
-import { connectLocal, type SocketAddress } from '../../cabinet/host/local-socket.ts';
+import { hostClock, hostTimestamp } from '../../platform/host-clock.ts';
+import { connectLocal, type SocketAddress } from '../../platform/local-socket.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
 import { type CabinetOptions, openCabinet, type Report } from '../../cabinet/server.ts';
 import {
@@ -21,9 +21,9 @@ import {
   type LineFromDriver,
 } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import { digestOf } from '../../protocol/digest.ts';
-import { discoveryDefault } from '../../protocol/district/timing.ts';
+import { discoveryDefault } from '../../protocol/cluster/timing.ts';
 import { Keyring } from '../../runtime/keys/authentication/keyring.ts';
-import { DriverKeyring } from '../../runtime/lamp-driver/driver-keys.ts';
+import { DriverKeyring } from '../../runtime/district/lamp-driver/driver-keys.ts';
 import { ownDiscovery } from '../transport/ports.ts';
 import { waitFor } from '../wait-for.ts';
 import { quickSharedCrossing, temporaryFolder } from './quick-district.ts';

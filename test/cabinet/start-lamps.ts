@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { onTestFinished, vi } from 'vitest';
-import { connectLocal } from '../../cabinet/host/local-socket.ts';
+import { connectLocal } from '../../platform/local-socket.ts';
 import { PROGRAM } from '../program.ts';
 import { waitForExit } from '../wait-for-exit.ts';
 import { quickDistrictFile, temporaryFolder } from './quick-district.ts';

@@ -1,6 +1,6 @@
 /** Tests that a suspended host is distinguished from a busy one, using two controlled clocks. */
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { hostClock } from '../../cabinet/host/host-clock.ts';
+import { hostClock } from '../../platform/host-clock.ts';
 import { hostUptimeMs, JUMP_MS_MIN, watchSuspension } from '../../runtime/suspend-detector.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 

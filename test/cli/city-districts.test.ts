@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import { chooseDistricts } from '../../cli/up/city/city-districts.ts';
 import type { DistrictFile } from '../../protocol/district/district.ts';
-import { readCity } from '../../runtime/files/city-file.ts';
-import { shippedDistrict } from '../../runtime/files/district-file.ts';
+import { readCity } from '../../runtime/district/files/city-file.ts';
+import { shippedDistrict } from '../../runtime/district/files/district-file.ts';
 import { crossroads } from '../e2e/crossroads.ts';
 
 const listSizes = (city: DistrictFile) =>

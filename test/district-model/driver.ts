@@ -1,7 +1,7 @@
 /** Operates a simulated or real district for the model, and checks its journals and lamps. */
 import { expect } from 'vitest';
 import { isFlashing, type Lamps } from '../../protocol/cabinet/lamp.ts';
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 
 const NODES = ['n1', 'n2', 'n3'];
 const POLL_MS = 100;

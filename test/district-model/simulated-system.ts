@@ -2,7 +2,7 @@
 import { expect } from 'vitest';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Command } from '../../protocol/cluster/log-commands.ts';
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { createDistrict } from '../../simulation/district/generated-district.ts';
 import { createSimulation } from '../../simulation/district/simulation.ts';
 import { crossroad } from '../e2e/crossroads.ts';

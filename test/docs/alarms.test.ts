@@ -30,7 +30,7 @@ const FILES_OF_DETAILS = [
   'machines/cluster/consensus/incoming-transfer.ts',
   'machines/signals/coordination/schedule-watcher.ts',
   'runtime/cluster-member/member-faults.ts',
-  'runtime/host/time-zone-rules.ts',
+  'runtime/district/host/time-zone-rules.ts',
   // The reasons of "its district file cannot be used"
   'runtime/files/json-text.ts',
   // The reasons of `cluster.notSent`
@@ -48,6 +48,7 @@ const FOLDERS_OF_MESSAGES = [
   'cli',
   'gateways',
   'machines',
+  'platform',
   'protocol',
   'runtime',
   'transport',

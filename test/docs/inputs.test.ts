@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { readWiring } from '../../gateways/inputs/wiring/read-wiring.ts';
 import { sensorFrameSchema } from '../../protocol/cabinet/sensor-readings.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
-import { readDistrict, shippedDistrict } from '../../runtime/files/district-file.ts';
+import { readDistrict, shippedDistrict } from '../../runtime/district/files/district-file.ts';
 import { temporaryFolder } from '../cabinet/quick-district.ts';
 import { blocksOf } from './blocks.ts';
 

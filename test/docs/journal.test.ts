@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Compile } from 'typebox/compile';
 import { expect, test } from 'vitest';
-import { journalSchema, journalTable } from '../../protocol/journal/journal.ts';
+import { journalSchema, journalTable } from '../../protocol/district/journal/journal.ts';
 import { ROOT } from '../source-text.ts';
 
 test('docs/reference/journal.md shows one valid line of each kind', () => {

@@ -42,7 +42,7 @@ test.each(sourceGuides)('every relative link in the guide %s resolves', (guide) 
 test('the guide to the machines links to files that exist, and names what they contain', () => {
   const guide = 'machines/README.md';
   expect(readLinks(guide).filter((target) => !exists(target))).toEqual([]);
-  const source = [...listFiles('machines'), ...listFiles('protocol/cluster')]
+  const source = [...listFiles('machines'), ...listFiles('protocol')]
     .filter((file) => file.endsWith('.ts'))
     .map((file) => readFileSync(join(ROOT, file), 'utf8'))
     .join('');

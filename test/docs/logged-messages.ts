@@ -13,9 +13,9 @@ const INCLUDED_CLI_FILES = [
   'cli/output/status-text.ts',
 ];
 /** Directories whose messages come from CLI commands, not from nodes or lamp drivers. */
-const EXCLUDED_DIRECTORIES = ['runtime/operator/', 'runtime/http/'];
+const EXCLUDED_DIRECTORIES = ['runtime/district/operator/', 'runtime/http/'];
 const sources = [
-  ...['actors', 'machines', 'transport', 'cabinet', 'runtime']
+  ...['actors', 'machines', 'transport', 'platform', 'cabinet', 'runtime']
     .flatMap(readFolder)
     .filter(({ path }) => !EXCLUDED_DIRECTORIES.some((directory) => path.startsWith(directory))),
   ...readFolder('cli').filter(({ path }) => INCLUDED_CLI_FILES.includes(path)),

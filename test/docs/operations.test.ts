@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { PROTOCOL_VERSION } from '../../protocol/cluster/codec.ts';
-import { discoveryDefault } from '../../protocol/district/timing.ts';
+import { discoveryDefault } from '../../protocol/cluster/timing.ts';
 import { commands } from '../cli/all-commands.ts';
 import { ROOT } from '../source-text.ts';
 

@@ -8,8 +8,8 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { realClock } from '../../actors/bus/clock.ts';
-import type { Contract } from '../../protocol/district/timing.ts';
-import { discoveryDefault, lan } from '../../protocol/district/timing.ts';
+import type { Contract } from '../../protocol/cluster/timing.ts';
+import { discoveryDefault, lan } from '../../protocol/cluster/timing.ts';
 import {
   type ConformanceReport,
   runConformanceTest,

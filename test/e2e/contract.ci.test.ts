@@ -5,7 +5,7 @@
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
-import { lan } from '../../protocol/district/timing.ts';
+import { lan } from '../../protocol/cluster/timing.ts';
 import { crossroads } from './crossroads.ts';
 import { type RunningDistrict, startDistrict, waitForPeers } from './district.ts';
 import { discoveryPort, type Process, Sandbox } from './processes.ts';

@@ -17,7 +17,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { fileHardware } from '../../cabinet/hardware/file-hardware.ts';
-import { replaceFile } from '../../cabinet/host/durable-file.ts';
+import { replaceFile } from '../../platform/durable-file.ts';
 import { writeOutputFiles } from '../../runtime/files/output-file.ts';
 import { runDiskJob } from '../../runtime/io/disk-job.ts';
 import { createKeyFile } from '../../runtime/keys/key-file.ts';

@@ -1,7 +1,7 @@
 /** Measures heartbeat intervals from the journal of the receiving node. */
 import { expect } from 'vitest';
-import { lan } from '../../protocol/district/timing.ts';
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import { lan } from '../../protocol/cluster/timing.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 
 const median = (sorted: readonly number[]): number => sorted[sorted.length >> 1] ?? 0;
 

@@ -8,7 +8,7 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { Command } from '../../protocol/cluster/log-commands.ts';
-import { discoveryDefault, lan } from '../../protocol/district/timing.ts';
+import { discoveryDefault, lan } from '../../protocol/cluster/timing.ts';
 import { sized } from '../size.ts';
 import { waitForExit } from '../wait-for-exit.ts';
 import { crossroads } from './crossroads.ts';

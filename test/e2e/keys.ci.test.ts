@@ -8,7 +8,7 @@ import { copyFileSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { discoveryDefault } from '../../protocol/district/timing.ts';
+import { discoveryDefault } from '../../protocol/cluster/timing.ts';
 import type { KeyFile } from '../../runtime/keys/shared/shared-key-file.ts';
 import { nextPort } from '../ports.ts';
 import { relaxedCrossroads } from './crossroads.ts';

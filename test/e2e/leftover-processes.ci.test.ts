@@ -1,7 +1,7 @@
 /** Tests the clean-up that keeps one test file's processes from disturbing the next file. */
 import { expect, onTestFinished, test } from 'vitest';
 import { cabinetSocket, isListening } from '../../cabinet/host/address.ts';
-import { readDistrict } from '../../runtime/files/district-file.ts';
+import { readDistrict } from '../../runtime/district/files/district-file.ts';
 import { createMarker, killMarked } from '../leftover-processes.ts';
 import { crossroads } from './crossroads.ts';
 import { discoveryPort, processesWith, Sandbox } from './processes.ts';

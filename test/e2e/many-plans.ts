@@ -3,7 +3,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
 import type { DistrictFile } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
-import { type Observer, withObserver } from '../../runtime/operator/observer.ts';
+import { type Observer, withObserver } from '../../runtime/district/operator/observer.ts';
 
 const PLAN_MS_MAX = 20_000;
 

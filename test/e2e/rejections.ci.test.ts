@@ -6,7 +6,7 @@ import { createSocket } from 'node:dgram';
 import { connect } from 'node:net';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { DistrictFile } from '../../protocol/district/district.ts';
-import { discoveryDefault, lan } from '../../protocol/district/timing.ts';
+import { discoveryDefault, lan } from '../../protocol/cluster/timing.ts';
 import { crossroad, crossroads, relaxedCrossroads } from './crossroads.ts';
 import { startDistrict, viewOf, waitForPeers } from './district.ts';
 import { discoveryPort, type Process, Sandbox } from './processes.ts';

@@ -8,7 +8,7 @@ import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { build } from 'rolldown';
 import { expect, onTestFinished, test } from 'vitest';
-import { createKeys } from '../../runtime/keys/administration/shared-key-creation.ts';
+import { createKeys } from '../../runtime/district/keys/administration/shared-key-creation.ts';
 import { InspectorServer } from '../../visualizer/inspector/server.ts';
 import { blocksOf } from '../docs/blocks.ts';
 import { discoveryPort, firstNodePort } from '../ports.ts';

@@ -7,11 +7,11 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { formatPreemptionCall } from '../../cli/output/preemption-text.ts';
 import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
-import { readDistrict } from '../../runtime/files/district-file.ts';
-import { resolveLegs } from '../../runtime/operator/command-targets.ts';
-import { runWithClient } from '../../runtime/operator/district-session.ts';
-import { withObserver } from '../../runtime/operator/observer.ts';
-import { trackCalls } from '../../runtime/operator/preemption-tracking.ts';
+import { readDistrict } from '../../runtime/district/files/district-file.ts';
+import { resolveLegs } from '../../runtime/district/operator/command-targets.ts';
+import { runWithClient } from '../../runtime/district/operator/district-session.ts';
+import { withObserver } from '../../runtime/district/operator/observer.ts';
+import { trackCalls } from '../../runtime/district/operator/preemption-tracking.ts';
 import { createLampDistrict } from '../../tools/bench/lamp-district.ts';
 import { discoveryPort, type Process, Sandbox } from './processes.ts';
 import { PROGRESS } from './progress.ts';

@@ -14,8 +14,8 @@ import {
 } from 'xstate';
 import type { Emitted, Only } from '../../protocol/cluster/event.ts';
 import type { Message } from '../../protocol/cluster/messages.ts';
-import type { Contract } from '../../protocol/district/timing.ts';
-import { discoveryDefault, lan } from '../../protocol/district/timing.ts';
+import type { Contract } from '../../protocol/cluster/timing.ts';
+import { discoveryDefault, lan } from '../../protocol/cluster/timing.ts';
 
 type Unstamped<E> = E extends unknown ? Omit<E, 'at'> : never;
 

@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import type { DistrictFile } from '../../protocol/district/district.ts';
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { crossroads } from '../e2e/crossroads.ts';
 import { Process } from '../e2e/processes.ts';
 import { removeFolder } from '../remove-folder.ts';

@@ -5,7 +5,7 @@
  */
 import { setTimeout as pass } from 'node:timers/promises';
 import { expect } from 'vitest';
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import type { HostCluster } from './host-cluster.ts';
 import { randomStopMs, waitIntoGreenOf } from './random-timing.ts';
 import { scenarios } from './scenarios.ts';

@@ -9,8 +9,8 @@ import { appendFileSync, cpSync, existsSync, mkdtempSync, rmSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { createKeys } from '../../runtime/keys/administration/shared-key-creation.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
+import { createKeys } from '../../runtime/district/keys/administration/shared-key-creation.ts';
 import { Process } from '../e2e/processes.ts';
 import type { DistrictVariant } from './districts.ts';
 import { HeldPipe } from './held-pipe.ts';

@@ -2,7 +2,7 @@
  * Derives a node's current state from its journal: its membership view, its leader and its commit
  * index.
  */
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 
 export class NodeState {
   readonly view = new Set<string>();

@@ -8,18 +8,18 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parseOrderArguments } from '../../cli/options/order-arguments.ts';
 import { describeDifference } from '../../machines/district/description/description-state.ts';
-import { mergeAlarms } from '../../protocol/alarm-rows.ts';
+import { mergeAlarms } from '../../protocol/district/status/alarm-rows.ts';
 import { alarmTable } from '../../protocol/alarm-table.ts';
 import { type DistrictAlarm, REASON_CHARS_MAX } from '../../protocol/alarms.ts';
-import { summariseAlarms } from '../../protocol/cluster/alarm-summary.ts';
-import { completeObstacle, formatObstacle } from '../../protocol/obstacle.ts';
+import { summariseAlarms } from '../../protocol/district/alarms/alarm-summary.ts';
+import { completeObstacle, formatObstacle } from '../../protocol/district/status/obstacle.ts';
 import type { Invocation } from '../../protocol/suggested-command.ts';
 import {
   type Evidence,
   findCabinetObstacles,
   findObstacles,
   type Report,
-} from '../../runtime/operator/obstacles.ts';
+} from '../../runtime/district/operator/obstacles.ts';
 import { createDistrict } from '../../simulation/district/generated-district.ts';
 import { commands } from '../cli/all-commands.ts';
 import { loggedMessages } from '../docs/logged-messages.ts';

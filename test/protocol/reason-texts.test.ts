@@ -1,6 +1,6 @@
 /** Tests that the reasons in old journals get the codes that today's nodes write. */
 import { expect, test } from 'vitest';
-import { addReasonCode } from '../../protocol/journal/reason-texts.ts';
+import { addReasonCode } from '../../protocol/district/journal/reason-texts.ts';
 
 const STEP_DOWN = 'stepped down: lost contact with a majority of voters, or saw a higher term';
 

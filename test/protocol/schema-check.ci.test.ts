@@ -8,7 +8,7 @@ import { headerSchema } from '../../protocol/cluster/codec.ts';
 import { stateSchema } from '../../protocol/cluster/log-commands.ts';
 import { messages } from '../../protocol/cluster/messages.ts';
 import { districtSchema } from '../../protocol/district/district.ts';
-import { journalSchema } from '../../protocol/journal/journal.ts';
+import { journalSchema } from '../../protocol/district/journal/journal.ts';
 import { recordOf, type TSchema, Type } from '../../protocol/schema.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
 import { truncateInvalid } from '../../protocol/schema-truncation.ts';

@@ -1,7 +1,7 @@
 /** Checks that unchanged district files keep the digests that their releases computed. */
 import { expect, test } from 'vitest';
 import { digestOf } from '../../protocol/digest.ts';
-import { readDistrict } from '../../runtime/files/district-file.ts';
+import { readDistrict } from '../../runtime/district/files/district-file.ts';
 import { releasedFile } from './releases.ts';
 
 const ARTERIAL = [

@@ -9,7 +9,7 @@ import { gunzipSync } from 'node:zlib';
 import { Compile } from 'typebox/schema';
 import { expect, test } from 'vitest';
 import { decode } from '../../protocol/cluster/codec.ts';
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { createSimulation } from '../../simulation/district/simulation.ts';
 import { PREVIOUS_RELEASE } from '../../tools/releases/previous-release.ts';
 import { example } from '../protocol/fuzz-values.ts';

@@ -4,7 +4,7 @@ import { replayLog } from '../../machines/cluster/consensus/stored-log.ts';
 import { NODE_FEATURES } from '../../protocol/cluster/features.ts';
 import { buildRetireCommand } from '../../protocol/cluster/roster.ts';
 import { digestOf } from '../../protocol/digest.ts';
-import { readDistrict } from '../../runtime/files/district-file.ts';
+import { readDistrict } from '../../runtime/district/files/district-file.ts';
 import { decodeRecord } from '../../runtime/store/checksummed-record.ts';
 import { loadLevel } from '../../runtime/store/level-module.ts';
 import type { DiskImage } from '../../simulation/district/simulated-disk.ts';

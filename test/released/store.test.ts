@@ -10,7 +10,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { readDistrict } from '../../library/greenwave.ts';
 import { selectDescription } from '../../machines/district/description/description-choice.ts';
 import { digestOf } from '../../protocol/digest.ts';
-import { shippedDistrict } from '../../runtime/files/district-file.ts';
+import { shippedDistrict } from '../../runtime/district/files/district-file.ts';
 import { removeFolder } from '../remove-folder.ts';
 import { RELEASES, releasedFile } from './releases.ts';
 import { readStore, unpackStores } from './stores.ts';

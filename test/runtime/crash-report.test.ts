@@ -3,8 +3,8 @@ import { mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync } from 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { type Crash, RecentLines, writeReport } from '../../runtime/crash-report.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
+import { type Crash, RecentLines, writeReport } from '../../runtime/district/crash-report.ts';
 import { REPORTS_MAX } from '../../runtime/io/disk-job.ts';
 import { VERSION } from '../../runtime/version.ts';
 import { removeFolder } from '../remove-folder.ts';

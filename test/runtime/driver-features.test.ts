@@ -3,9 +3,9 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { assert, expect, onTestFinished, test, vi } from 'vitest';
-import type { OpenLamps } from '../../actors/io/lamps.ts';
-import { hostClock, hostTimestamp } from '../../cabinet/host/host-clock.ts';
-import { toEndpoint } from '../../cabinet/host/local-socket.ts';
+import type { OpenLamps } from '../../actors/district/io/lamps.ts';
+import { hostClock, hostTimestamp } from '../../platform/host-clock.ts';
+import { toEndpoint } from '../../platform/local-socket.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
 import { openCabinet } from '../../cabinet/server.ts';
 import {
@@ -20,8 +20,8 @@ import {
 import { digestOf } from '../../protocol/digest.ts';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
 import { GROUPS_MAX, type Intersection } from '../../protocol/district/district.ts';
-import { runNode } from '../../runtime/host/run-node.ts';
-import { lampsAt } from '../../runtime/lamp-driver/lamp-driver-client.ts';
+import { runNode } from '../../runtime/district/host/run-node.ts';
+import { lampsAt } from '../../runtime/district/lamp-driver/lamp-driver-client.ts';
 import type { Transport } from '../../transport/transport.ts';
 import { crossing } from '../cabinet/crossing.ts';
 import { temporaryFolder } from '../cabinet/quick-district.ts';

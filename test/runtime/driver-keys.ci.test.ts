@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { latchFile, writeLatch } from '../../cabinet/file-latch.ts';
 import { readSocketLines } from '../../cabinet/host/lines.ts';
-import { connectLocal } from '../../cabinet/host/local-socket.ts';
+import { connectLocal } from '../../platform/local-socket.ts';
 import {
   formatClearChallenge,
   LAMP_LINE_BYTES_MAX,
@@ -14,16 +14,16 @@ import {
   serialiseLampLine,
 } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import { digestOf } from '../../protocol/digest.ts';
-import { readDistrict } from '../../runtime/files/district-file.ts';
-import { createKeys } from '../../runtime/keys/administration/shared-key-creation.ts';
+import { readDistrict } from '../../runtime/district/files/district-file.ts';
+import { createKeys } from '../../runtime/district/keys/administration/shared-key-creation.ts';
 import { hashText } from '../../runtime/keys/holders/key-pair.ts';
 import { KeyRegistry } from '../../runtime/keys/holders/key-registry.ts';
 import { signRecord } from '../../runtime/keys/holders/signed-record.ts';
 import { loadOptionalKeyring } from '../../runtime/keys/keyring.ts';
-import { locateDriverKeys } from '../../runtime/lamp-driver/driver-keys.ts';
-import { lampsAt } from '../../runtime/lamp-driver/lamp-driver-client.ts';
-import { runLamps } from '../../runtime/lamp-driver/run-lamp-driver.ts';
-import { clearLatch } from '../../runtime/operator/clear-latch.ts';
+import { locateDriverKeys } from '../../runtime/district/lamp-driver/driver-keys.ts';
+import { lampsAt } from '../../runtime/district/lamp-driver/lamp-driver-client.ts';
+import { runLamps } from '../../runtime/district/lamp-driver/run-lamp-driver.ts';
+import { clearLatch } from '../../runtime/district/operator/clear-latch.ts';
 import { RETRY_INTERVAL_MS } from '../../runtime/start-up-retry.ts';
 import { quickDistrictFile, temporaryFolder } from '../cabinet/quick-district.ts';
 import { type GrantFields, TestRoot } from './keys/test-root.ts';

@@ -3,10 +3,10 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { createActor, SimulatedClock } from 'xstate';
-import type { OpenSensors } from '../../actors/io/sensors.ts';
+import type { OpenSensors } from '../../actors/district/io/sensors.ts';
 import { arrivalsMachine } from '../../machines/signals/vehicle-detection/arrivals.ts';
 import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
-import { hasWiringTable, withExpectedSensors } from '../../runtime/expected-sensors.ts';
+import { hasWiringTable, withExpectedSensors } from '../../runtime/district/expected-sensors.ts';
 import { temporaryFolder } from '../cabinet/quick-district.ts';
 import { intersection } from '../gateways/inputs/fixtures.ts';
 

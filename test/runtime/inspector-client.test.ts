@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { WebSocketServer } from 'ws';
-import { InspectorStream } from '../../runtime/inspector-client.ts';
+import { InspectorStream } from '../../runtime/district/inspector-client.ts';
 
 test('another WebSocket server receives nothing', async () => {
   const server = new WebSocketServer({ host: '127.0.0.1', port: 0 });

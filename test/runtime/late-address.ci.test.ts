@@ -1,6 +1,6 @@
 /** Tests the transport of a node whose host gets its address late. */
 import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
-import { withLateAddress } from '../../runtime/late-address.ts';
+import { withLateAddress } from '../../runtime/district/late-address.ts';
 
 const isAssigned = vi.fn<() => Promise<boolean>>();
 const setAssigned = (value: boolean) => void isAssigned.mockReset().mockResolvedValue(value);

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
-import { MissingNodes } from '../../runtime/missing-nodes.ts';
+import { MissingNodes } from '../../runtime/district/missing-nodes.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 import { crossroads } from '../e2e/crossroads.ts';
 

@@ -1,7 +1,7 @@
 /** Tests the status from which `greenwave metrics` takes a node's leader and its alarms. */
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { RECENT_ALARM_MS } from '../../protocol/host-status.ts';
-import { NodeStatusCollector } from '../../runtime/node-status.ts';
+import { NodeStatusCollector } from '../../runtime/district/node-status.ts';
 import { FaultyDistrict } from '../actors/faulty-district.ts';
 
 const startDistrict = async () => {

@@ -3,8 +3,8 @@ import { connect, createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import { sensorSocket } from '../../cabinet/host/address.ts';
 import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
-import { discoveryDefault } from '../../protocol/district/timing.ts';
-import { SensorSockets, sensorsAt } from '../../runtime/sockets/sensor-socket.ts';
+import { discoveryDefault } from '../../protocol/cluster/timing.ts';
+import { SensorSockets, sensorsAt } from '../../runtime/district/sockets/sensor-socket.ts';
 import { createDistrict } from '../../simulation/district/generated-district.ts';
 import { waitFor } from '../wait-for.ts';
 

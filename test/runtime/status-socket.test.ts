@@ -2,9 +2,9 @@
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { toEndpoint } from '../../cabinet/host/local-socket.ts';
+import { toEndpoint } from '../../platform/local-socket.ts';
 import type { NodeStatus } from '../../protocol/host-status.ts';
-import { serveStatus } from '../../runtime/sockets/status-socket.ts';
+import { serveStatus } from '../../runtime/district/sockets/status-socket.ts';
 import { temporaryFolder } from '../cabinet/quick-district.ts';
 import { waitFor } from '../wait-for.ts';
 

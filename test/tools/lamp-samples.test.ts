@@ -4,7 +4,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
-import { checkTiming } from '../../protocol/district/timing.ts';
+import { checkTiming } from '../../protocol/cluster/timing.ts';
 import { createLampDistrict, fastTiming } from '../../tools/bench/lamp-district.ts';
 import {
   callSamples,

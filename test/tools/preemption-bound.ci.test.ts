@@ -3,7 +3,7 @@
  * the bundled example district.
  */
 import { expect, test } from 'vitest';
-import { readDistrict, shippedDistrict } from '../../runtime/files/district-file.ts';
+import { readDistrict, shippedDistrict } from '../../runtime/district/files/district-file.ts';
 import { preemptionBoundMs } from '../../tools/bench/preemption/bound.ts';
 import { exceedsBound, simulatePreemptions } from '../../tools/bench/preemption/simulated-calls.ts';
 import { junction } from '../protocol/district/junction.ts';

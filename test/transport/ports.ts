@@ -1,5 +1,5 @@
 /** Discovery settings for tests of transports. */
-import type { Discovery } from '../../protocol/district/timing.ts';
+import type { Discovery } from '../../protocol/cluster/timing.ts';
 import { nextPort } from '../ports.ts';
 
 /** Returns discovery settings with ports that no other running test uses. */

@@ -1,7 +1,7 @@
 /** A district of three cabinets, whose processes each run the current or the previous release. */
 import { rmSync } from 'node:fs';
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
-import type { DistrictStatus } from '../../runtime/operator/district-status.ts';
+import type { DistrictStatus } from '../../runtime/district/operator/district-status.ts';
 import { withAmberFlash } from '../cabinet/amber-flash.ts';
 import { crossroads } from '../e2e/crossroads.ts';
 import { launchOptionsOf, type Release } from '../e2e/previous-release.ts';

@@ -8,7 +8,7 @@ import type { Replica } from '../../machines/cluster/consensus/replica-state.ts'
 import { digestDisplacedOrders } from '../../machines/district/proposals/derived-commands.ts';
 import type { Context as Phases } from '../../machines/signals/signal-control/phases-context.ts';
 import type { Command } from '../../protocol/cluster/log-commands.ts';
-import { createNode } from '../../runtime/create-node.ts';
+import { createNode } from '../../runtime/district/create-node.ts';
 import { createRandom } from '../../simulation/district/random.ts';
 import { Disk } from '../../simulation/district/simulated-disk.ts';
 import { TestDistrict, type TestNode } from '../actors/test-district.ts';

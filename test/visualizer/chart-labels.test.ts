@@ -1,6 +1,6 @@
 /** Tests what a statechart says and where: labels, the column layout and the names of nodes. */
 import { describe, expect, test } from 'vitest';
-import { PRINCIPAL_MACHINES } from '../../actors/observability/principal-machines.ts';
+import { PRINCIPAL_MACHINES } from '../../actors/district/observability/principal-machines.ts';
 import { createLargeMachine } from '../../tools/bench/large-machine.ts';
 import { charts } from '../../visualizer/views/statecharts/all-charts.ts';
 import { type Chart, flattenStates, isWithin } from '../../visualizer/views/statecharts/chart.ts';

@@ -5,7 +5,7 @@
 import { describe, expect, test } from 'vitest';
 import { and, assign, emit, not, setup, stateIn } from 'xstate';
 import { nodeMachines } from '../../machines/node.ts';
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { createDistrict } from '../../simulation/district/generated-district.ts';
 import { History } from '../../visualizer/model/history.ts';
 import { inferTransitions, listActiveStates } from '../../visualizer/views/statecharts/activity.ts';

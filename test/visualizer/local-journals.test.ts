@@ -1,6 +1,6 @@
 /** Tests what `greenwave watch` claims about the lamps of a node on its host. */
 import { expect, onTestFinished, test, vi } from 'vitest';
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { createDistrict } from '../../simulation/district/generated-district.ts';
 import { followLocalFeed } from '../../visualizer/server/local-journals.ts';
 

@@ -1,6 +1,6 @@
 /** Tests which messages the Messages view shows before the user selects any types. */
 import { expect, test } from 'vitest';
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { createDistrict } from '../../simulation/district/generated-district.ts';
 import { History } from '../../visualizer/model/history.ts';
 import { buildSequenceScene } from '../../visualizer/views/messages/scene.ts';

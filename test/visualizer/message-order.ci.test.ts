@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { createSimulation } from '../../simulation/district/simulation.ts';
 import { extractStreets } from '../../visualizer/model/district-view.ts';
 import { History } from '../../visualizer/model/history.ts';

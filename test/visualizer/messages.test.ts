@@ -1,6 +1,6 @@
 /** Tests how the messages view derives deliveries and losses from the journal of a simulation. */
 import { expect, test } from 'vitest';
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { applyLine } from '../../visualizer/model/apply-line.ts';
 import { createEmptyView } from '../../visualizer/model/district-view.ts';
 import { sortCausally } from '../../visualizer/model/replay/causal-order.ts';

@@ -2,7 +2,7 @@
 import { createInspector } from '@statelyai/inspect';
 import { describe, expect, test } from 'vitest';
 import { type AnyStateMachine, createActor } from 'xstate';
-import { serialiseDefinition } from '../../actors/observability/inspector-format.ts';
+import { serialiseDefinition } from '../../actors/district/observability/inspector-format.ts';
 import { electionMachine } from '../../machines/cluster/consensus/election.ts';
 import { nodeMachine, nodeMachines } from '../../machines/node.ts';
 import { machinesByName } from '../../visualizer/inspector/machines.ts';

@@ -1,6 +1,6 @@
 /** Generates simulation journals for tests of the journal model and the views. */
 
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { createSimulation, type Simulation } from '../../simulation/district/simulation.ts';
 import { applyNextLine } from '../../visualizer/model/apply-line.ts';
 import type { DistrictView } from '../../visualizer/model/district-view.ts';

@@ -2,7 +2,7 @@
  * Tests traffic in the journal model: the positions of vehicles and the lanes that they came from.
  */
 import { beforeAll, describe, expect, test } from 'vitest';
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { layOutCorridors } from '../../simulation/time-space/corridor.ts';
 import { History } from '../../visualizer/model/history.ts';
 import { TrajectoryReader } from '../../visualizer/model/time-space/trajectories.ts';

@@ -11,7 +11,7 @@ import { RejectionLog } from '../../actors/wire/rejection-log.ts';
 import type { NodeInput } from '../../machines/node-input.ts';
 import { decode, encode } from '../../protocol/cluster/codec.ts';
 import type { Message } from '../../protocol/cluster/messages.ts';
-import { discoveryDefault, lan } from '../../protocol/district/timing.ts';
+import { discoveryDefault, lan } from '../../protocol/cluster/timing.ts';
 import { Keyring } from '../../runtime/keys/authentication/keyring.ts';
 import { type KeySet, SECRET_BYTES } from '../../runtime/keys/shared/shared-keyring.ts';
 import type { Origin } from '../../transport/transport.ts';

@@ -7,11 +7,11 @@
  */
 
 import { volatileStore } from '../../actors/io/storage.ts';
-import { InspectorFeed } from '../../actors/observability/inspector-feed.ts';
+import { InspectorFeed } from '../../actors/district/observability/inspector-feed.ts';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
-import { createNode } from '../../runtime/create-node.ts';
-import { InspectorStream } from '../../runtime/inspector-client.ts';
+import { createNode } from '../../runtime/district/create-node.ts';
+import { InspectorStream } from '../../runtime/district/inspector-client.ts';
 import { newIncarnation, newStoreId } from '../../runtime/store/level-store.ts';
 import { openLevelStore } from '../../runtime/store/store-opening.ts';
 import { udpTcp } from '../../transport/sockets/udp-tcp.ts';

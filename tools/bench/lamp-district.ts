@@ -4,7 +4,7 @@
  * district starts quickly and an unresponsive node's right-of-way lease expires sooner.
  */
 import type { DistrictFile, Intersection } from '../../protocol/district/district.ts';
-import { lan, type Timing } from '../../protocol/district/timing.ts';
+import { lan, type Timing } from '../../protocol/cluster/timing.ts';
 
 /**
  * Cluster timing parameters for running all nodes on one host. The timeouts are as short as

@@ -6,16 +6,16 @@
  */
 
 import { setTimeout as wait } from 'node:timers/promises';
-import type { Stop } from '../../protocol/cluster/route.ts';
+import type { Stop } from '../../protocol/district/log/route.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import { isShared } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
-import { readDistrict } from '../../runtime/files/district-file.ts';
-import { resolveLegs } from '../../runtime/operator/command-targets.ts';
-import { runWithClient } from '../../runtime/operator/district-session.ts';
-import { type Observer, withObserver } from '../../runtime/operator/observer.ts';
-import { adoptPlan } from '../../runtime/operator/plan-adoption.ts';
-import { trackCalls } from '../../runtime/operator/preemption-tracking.ts';
+import { readDistrict } from '../../runtime/district/files/district-file.ts';
+import { resolveLegs } from '../../runtime/district/operator/command-targets.ts';
+import { runWithClient } from '../../runtime/district/operator/district-session.ts';
+import { type Observer, withObserver } from '../../runtime/district/operator/observer.ts';
+import { adoptPlan } from '../../runtime/district/operator/plan-adoption.ts';
+import { trackCalls } from '../../runtime/district/operator/preemption-tracking.ts';
 import { createLampDistrict } from './lamp-district.ts';
 import { LampProcesses } from './lamp-processes.ts';
 import { callSamples, chooseVictim, type LatencySample, planSamples } from './lamp-samples.ts';

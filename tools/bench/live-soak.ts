@@ -16,7 +16,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import Table from 'cli-table3';
-import { readDistrict, shippedDistrict } from '../../runtime/files/district-file.ts';
+import { readDistrict, shippedDistrict } from '../../runtime/district/files/district-file.ts';
 import { resolvePackagePath } from '../../runtime/files/installation.ts';
 import { launchBrowser } from './browser.ts';
 import { createMemoryReader, cycleViews, hasGrown, type PageMemory } from './page-soak.ts';

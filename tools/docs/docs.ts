@@ -28,7 +28,7 @@ import {
   discoverySchema,
   lan,
   timingSchema,
-} from '../../protocol/district/timing.ts';
+} from '../../protocol/cluster/timing.ts';
 import { resolvePackagePath } from '../../runtime/files/installation.ts';
 import { readChart } from '../../visualizer/views/statecharts/read-chart.ts';
 import { findMachineFile } from '../../xstate-tools/test-generator/command/machine-file.ts';

@@ -8,7 +8,7 @@ import { readFileSync } from 'node:fs';
 import { nodeMachines } from '../../machines/node.ts';
 import { facts } from '../../protocol/cluster/local-events.ts';
 import { commandTable } from '../../protocol/cluster/log-commands.ts';
-import { journalTable, UNJOURNALED_FACTS } from '../../protocol/journal/journal.ts';
+import { journalTable, UNJOURNALED_FACTS } from '../../protocol/district/journal/journal.ts';
 import { resolvePackagePath } from '../../runtime/files/installation.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { findMachineFile } from '../../xstate-tools/test-generator/command/machine-file.ts';
@@ -76,7 +76,7 @@ const formatShortField = ({ name, isOptional, schema }: Field): string => {
 const COMMON_FIELDS = ['t', 'node', 'kind'];
 
 export const journalKinds = (): string => {
-  const descriptionOf = createDescriptionLookup('protocol/journal/journal.ts', 'journalTable');
+  const descriptionOf = createDescriptionLookup('protocol/district/journal/journal.ts', 'journalTable');
   return [
     '| Kind | Additional fields | Description |\n|---|---|---|',
     ...Object.entries(journalTable).map(([kind, schema]) => {

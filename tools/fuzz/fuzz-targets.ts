@@ -15,7 +15,7 @@ import {
 import { decode, encode } from '../../protocol/cluster/codec.ts';
 import type { Message } from '../../protocol/cluster/messages.ts';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
-import { journalSchema } from '../../protocol/journal/journal.ts';
+import { journalSchema } from '../../protocol/district/journal/journal.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
 import { parseBytes } from '../../runtime/files/json-text.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';

@@ -14,7 +14,7 @@ import type { Emitted } from '../../protocol/cluster/event.ts';
 import type { Entry } from '../../protocol/cluster/log-commands.ts';
 import type { Message } from '../../protocol/cluster/messages.ts';
 import type { Write } from '../../protocol/cluster/requests.ts';
-import { lan } from '../../protocol/district/timing.ts';
+import { lan } from '../../protocol/cluster/timing.ts';
 import { createRandom } from './byte-mutator.ts';
 import type { FuzzTarget } from './fuzz-target.ts';
 

@@ -5,7 +5,7 @@
  */
 import { checkDistrict } from '../../protocol/district/check-district.ts';
 import type { DistrictFile, NumberedIntersection } from '../../protocol/district/district.ts';
-import { parseTimetable } from '../../runtime/operator/timetable-rows.ts';
+import { parseTimetable } from '../../runtime/district/operator/timetable-rows.ts';
 import { createSimulation } from '../../simulation/district/simulation.ts';
 import type { LampChange } from './lamp-records.ts';
 import { type LampRun, RUN_CYCLES } from './timing-comparison.ts';

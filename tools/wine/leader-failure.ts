@@ -6,7 +6,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { writeSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { requestStop } from '../../runtime/io/child-processes.ts';
 
 const NODES = 6;

@@ -7,7 +7,7 @@
  * tests. It never reads a clock, and it breaks ties by the order in which hosts were created.
  */
 import { assert } from '../../protocol/assert.ts';
-import { discoveryDefault } from '../../protocol/district/timing.ts';
+import { discoveryDefault } from '../../protocol/cluster/timing.ts';
 import type { Handlers, Port, Transport } from '../transport.ts';
 import type { Bandwidth } from './bottleneck.ts';
 import {

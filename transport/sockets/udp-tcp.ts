@@ -3,7 +3,7 @@
  * per peer for unicast messages. With seed peers, UDP unicast replaces multicast. It translates
  * socket events into the three callbacks of `Handlers`.
  */
-import type { Discovery } from '../../protocol/district/timing.ts';
+import type { Discovery } from '../../protocol/cluster/timing.ts';
 import { assertDatagram, assertFrame } from '../frames.ts';
 import { CONNECTIONS_MAX, FLUSH_TIMEOUT_MS } from '../limits.ts';
 import { throttleLog } from '../log-throttle.ts';

@@ -2,7 +2,7 @@
  * Lists the active operator overrides and their expiry times. Renders nothing if there are none.
  */
 
-import { formatOverride } from '../../protocol/cluster/order-text.ts';
+import { formatOverride } from '../../protocol/district/log/order-text.ts';
 import { type DistrictView, listActiveOrders } from '../model/district-view.ts';
 import { formatExpiry } from '../view-model/format.ts';
 

@@ -2,8 +2,8 @@
 import {
   machineOfActor,
   PRINCIPAL_MACHINES,
-} from '../../actors/observability/principal-machines.ts';
-import { type FeedClientOptions, followFeeds } from '../../runtime/live-feed/feed-client.ts';
+} from '../../actors/district/observability/principal-machines.ts';
+import { type FeedClientOptions, followFeeds } from '../../runtime/district/live-feed/feed-client.ts';
 import type { InspectorServer } from './server.ts';
 
 export interface Selection {

@@ -28,7 +28,7 @@ import {
   generateReaderToken,
   proveUser,
 } from '../../runtime/http/local-user.ts';
-import { INSPECTOR_HEADER, NODE_HEADER } from '../../runtime/inspector-client.ts';
+import { INSPECTOR_HEADER, NODE_HEADER } from '../../runtime/district/inspector-client.ts';
 import { CLIENT_PATH, GREETING, HEARTBEAT } from '../../xstate-tools/inspector-client/messages.ts';
 import { STATELY_PATH } from '../model/inspector-paths.ts';
 import { type ApplicationListener, prefixActorIds } from './application-messages.ts';

@@ -1,6 +1,6 @@
 /** The rows in which the views of a district show its alarms. */
-import { mergeAlarms } from '../../protocol/alarm-rows.ts';
-import { type AlarmRow, summariseAlarms } from '../../protocol/cluster/alarm-summary.ts';
+import { mergeAlarms } from '../../protocol/district/status/alarm-rows.ts';
+import { type AlarmRow, summariseAlarms } from '../../protocol/district/alarms/alarm-summary.ts';
 import type { DistrictView } from './district-view.ts';
 
 export const listAlarmRows = ({

@@ -10,7 +10,7 @@ import type { Fact } from '../../protocol/cluster/event.ts';
 import { MERGE_TEXT } from '../../protocol/cluster/log-commands.ts';
 import { isSuccession } from '../../protocol/cluster/reason-codes.ts';
 import { LEAVING } from '../../protocol/cluster/roster.ts';
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { findElectedTerm, logOf, viewCluster } from './clusters.ts';
 import { type DistrictView, leaderOf, type NodeView, roleOf } from './district-view.ts';
 import { EPISODE_KINDS, type Episode, type Fault, type Incident } from './episode-view.ts';

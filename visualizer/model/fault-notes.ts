@@ -3,7 +3,7 @@
  * a code and values in its field `fault`. In a journal of an earlier release it has only a message,
  * such as `kill n3`, which is parsed into the same form.
  */
-import type { InjectedFault } from '../../protocol/journal/injected-fault.ts';
+import type { InjectedFault } from '../../protocol/district/journal/injected-fault.ts';
 import type { NetworkView } from './network-view.ts';
 
 export type FaultNote =

@@ -2,7 +2,7 @@
  * Recognises the lines that record a fault or its repair. A simulation, `greenwave up` and
  * `greenwave watch` each record these in their own way.
  */
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import type { DistrictView } from './district-view.ts';
 import type { Fault } from './episode-view.ts';
 import { type FaultNote, parseFaultNote } from './fault-notes.ts';

@@ -1,7 +1,7 @@
 /** Repeats the failure detector's calculation for the heartbeats in a journal. */
 import { phiAfter } from '../../machines/cluster/membership/phi-accrual.ts';
 import { intervalStatsOf } from '../../machines/cluster/membership/suspicion.ts';
-import type { Timing } from '../../protocol/district/timing.ts';
+import type { Timing } from '../../protocol/cluster/timing.ts';
 
 /** Returns the suspicion level that a node's detector has, given the arrival times of heartbeats. */
 export const computePhiAt = (nowMs: number, times: readonly number[], timing: Timing): number => {

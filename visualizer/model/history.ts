@@ -7,8 +7,8 @@
  * timestamp or at that of the previous line, whichever is later. A state that has been displayed
  * therefore never changes retroactively.
  */
-import { lan, type Timing } from '../../protocol/district/timing.ts';
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import { lan, type Timing } from '../../protocol/cluster/timing.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { applyNextLine } from './apply-line.ts';
 import { copyView, type DistrictView } from './district-view.ts';
 import { createSnapshot, type JournalSnapshot, restoreView } from './snapshot.ts';

@@ -2,7 +2,7 @@
  * Reads a sliding time window of a journal incrementally, for charts that scroll with time. Each
  * call returns the lines added since the previous call, or the whole window after a reset.
  */
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import type { History } from './history.ts';
 
 interface Span {

@@ -1,5 +1,5 @@
 /** Determines what is known about each entry of each node's log. */
-import type { LogTail } from '../../protocol/journal/journal.ts';
+import type { LogTail } from '../../protocol/district/journal/journal.ts';
 import { isSameCluster } from './clusters.ts';
 import type { DistrictView, NodeView } from './district-view.ts';
 

@@ -8,7 +8,7 @@
 
 import { formatLogCommand } from '../../protocol/cluster/command-traits.ts';
 import type { Fact } from '../../protocol/cluster/event.ts';
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { findElectedTerm, isNewEntry } from './clusters.ts';
 import {
   type DistrictView,

@@ -1,5 +1,5 @@
 /** The label of each role, in Raft's terms. Every view takes it from here. */
-import { machineOfActor } from '../../actors/observability/principal-machines.ts';
+import { machineOfActor } from '../../actors/district/observability/principal-machines.ts';
 import { nameRole } from '../../protocol/cluster/raft-names.ts';
 import { viewCluster } from './clusters.ts';
 import {

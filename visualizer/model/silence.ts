@@ -5,7 +5,7 @@
  * Time is that of the journal, so a paused or saved journal silences no node. Only a node whose
  * heartbeats the journal records is expected to write lines. An observer reports the others.
  */
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { createNodeView, type DistrictView, type NodeView } from './district-view.ts';
 
 /** Interval between two checks of all nodes. */

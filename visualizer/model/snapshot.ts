@@ -3,8 +3,8 @@
  * them, as JSON. The server sends a snapshot to clients that connect late, and a saved journal
  * starts with one. The field names are therefore part of a file format.
  */
-import { lan, type Timing } from '../../protocol/district/timing.ts';
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import { lan, type Timing } from '../../protocol/cluster/timing.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import {
   createEmptyView,
   type DistrictView,

@@ -3,7 +3,7 @@
  * server sends the journal. The client sends actions, each with the token that `greenwave up`
  * printed, and requests for the definitions and contexts of machines.
  */
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import type { Action, ActionKind } from './actions.ts';
 import type { JournalSnapshot } from './snapshot.ts';
 

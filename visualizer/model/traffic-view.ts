@@ -6,9 +6,9 @@
  * of a queue and then jump back.
  */
 
-import type { JournalLine } from '../../protocol/journal/journal.ts';
-import type { RoadRecord, TrafficRecord } from '../../protocol/journal/traffic-lines.ts';
-import { VALUES_PER_VEHICLE } from '../../protocol/journal/traffic-lines.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
+import type { RoadRecord, TrafficRecord } from '../../protocol/district/journal/traffic-lines.ts';
+import { VALUES_PER_VEHICLE } from '../../protocol/district/journal/traffic-lines.ts';
 import { memoise } from '../../protocol/memoise.ts';
 
 /**

@@ -2,7 +2,7 @@
  * Finds the first violated invariant of a journal. A simulation checks all invariants and records
  * the violation. Nothing checks real nodes, but their journal shows if two of them lead one term.
  */
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import type { DistrictView, ViolationView } from './district-view.ts';
 
 /** Returns the violation after `line`. `before` is the district before that line. */

@@ -4,10 +4,10 @@
  * Once the feed has closed, the node counts as gone until the observer receives a message from it.
  */
 import type { District } from '../../protocol/district/resolved-district.ts';
-import type { Timing } from '../../protocol/district/timing.ts';
-import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { feedSocket } from '../../runtime/live-feed/feed-address.ts';
-import { followFeeds } from '../../runtime/live-feed/feed-client.ts';
+import type { Timing } from '../../protocol/cluster/timing.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
+import { feedSocket } from '../../runtime/district/live-feed/feed-address.ts';
+import { followFeeds } from '../../runtime/district/live-feed/feed-client.ts';
 import type { PageStream } from './page-stream.ts';
 
 /**

@@ -5,11 +5,11 @@
  * Node ids are unique only within a district, so the view shows one district at a time. It changes
  * to another when the shown one has no running node.
  */
-import type { FeedRecord } from '../../actors/observability/live-feed.ts';
-import { lan, type Timing } from '../../protocol/district/timing.ts';
-import type { JournalLine } from '../../protocol/journal/journal.ts';
-import type { FeedListener } from '../../runtime/live-feed/feed-client.ts';
-import type { FeedGreeting } from '../../runtime/live-feed/feed-server.ts';
+import type { FeedRecord } from '../../actors/district/observability/live-feed.ts';
+import { lan, type Timing } from '../../protocol/cluster/timing.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
+import type { FeedListener } from '../../runtime/district/live-feed/feed-client.ts';
+import type { FeedGreeting } from '../../runtime/district/live-feed/feed-server.ts';
 import { createEmptyView } from '../model/district-view.ts';
 import { createSnapshot } from '../model/snapshot.ts';
 import { createStreamSource, PageStream, type StreamSource } from './page-stream.ts';

@@ -1,7 +1,7 @@
 /** The side panel's section about the user's file: its summary, or an invitation to open one. */
 import { formatCount } from '../../formats/event-log/message-text.ts';
 import { toDistrictName } from '../../formats/import/imported-district.ts';
-import { formatDistrict } from '../../runtime/files/district-text.ts';
+import { formatDistrict } from '../../runtime/district/files/district-text.ts';
 import type { OpenedDistrict } from '../sources/import/import-messages.ts';
 import type { Source } from '../sources/source.ts';
 import { downloadFile } from './download.ts';

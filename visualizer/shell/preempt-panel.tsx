@@ -3,7 +3,7 @@
  * of several intersections.
  */
 import { useState } from 'preact/hooks';
-import type { Stop } from '../../protocol/cluster/route.ts';
+import type { Stop } from '../../protocol/district/log/route.ts';
 import type { DistrictView } from '../model/district-view.ts';
 import { computeCallS } from '../model/guide/guided-actions.ts';
 import type { ViewModel } from '../view-model/view-model.ts';

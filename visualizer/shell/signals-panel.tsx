@@ -4,7 +4,7 @@
  */
 
 import type { Intersection } from '../../protocol/district/district.ts';
-import { formatExpectedChange } from '../../protocol/signal-forecast.ts';
+import { formatExpectedChange } from '../../protocol/district/status/signal-forecast.ts';
 import type { PlaybackFrame, ViewModel } from '../view-model/view-model.ts';
 import { useForecasts } from '../views/intersection/use-forecasts.ts';
 

@@ -6,8 +6,8 @@
 import type { Detector } from '../../formats/event-log/detectors.ts';
 import * as codes from '../../formats/event-log/event-codes.ts';
 import type { LogEvent } from '../../formats/event-log/log-event.ts';
-import type { ListedCall, ListedDetector } from '../../protocol/journal/activity-lines.ts';
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { ListedCall, ListedDetector } from '../../protocol/district/journal/activity-lines.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import type { TimeRange } from '../../simulation/traffic/lamp-strip.ts';
 import { REASONS, toLocalTime } from './event-log-journal.ts';
 

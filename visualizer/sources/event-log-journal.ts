@@ -20,7 +20,7 @@ import type { LogEvent } from '../../formats/event-log/log-event.ts';
 import { GapTracker } from '../../formats/event-log/log-gaps.ts';
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import type { EndReason, GreenEnd } from '../model/measures/green-ends.ts';
 import type { JournalSnapshot } from '../model/snapshot.ts';
 import type { LoggedPhases } from './source.ts';

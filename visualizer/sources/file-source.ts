@@ -5,7 +5,7 @@
  */
 
 import { InputDecoder } from '../../protocol/input-text.ts';
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { tryParseJson } from '../../protocol/json.ts';
 import { applyLine } from '../model/apply-line.ts';
 import { createEmptyView, type Streets } from '../model/district-view.ts';

@@ -5,7 +5,7 @@
  * the past as the present.
  */
 
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import type { Action, ActionKind } from '../model/actions.ts';
 import type { JournalSnapshot } from '../model/snapshot.ts';
 import {

@@ -3,7 +3,7 @@
  * they are requested, because posting them with every journal line would cost more than the
  * simulation itself.
  */
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 
 /**
  * Maximum number of cached messages, enough for a few minutes of simulation of a generated

@@ -1,6 +1,6 @@
 /** The messages between the web UI's main thread and the worker that runs the simulation. */
 
-import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import type { Action } from '../model/actions.ts';
 import type { JournalSnapshot } from '../model/snapshot.ts';
 import type { DistrictChoice } from './districts.ts';

@@ -7,7 +7,7 @@
  * Rejected alternative: timers in the worker, which would make runs non-reproducible.
  */
 
-import type { GroupForecast } from '../../protocol/signal-forecast.ts';
+import type { GroupForecast } from '../../protocol/district/status/signal-forecast.ts';
 import type { Action } from '../model/actions.ts';
 import { type DistrictName, titleOf } from './districts.ts';
 import { formatSimulationQuery } from './simulation-link.ts';

@@ -2,8 +2,8 @@
  * The interface for sources of journal lines: an in-browser simulation, a live district or a file.
  */
 
-import type { JournalLine } from '../../protocol/journal/journal.ts';
-import type { GroupForecast } from '../../protocol/signal-forecast.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
+import type { GroupForecast } from '../../protocol/district/status/signal-forecast.ts';
 import type { TimeRange } from '../../simulation/traffic/lamp-strip.ts';
 import type { Action, ActionKind } from '../model/actions.ts';
 import type { GreenEnd } from '../model/measures/green-ends.ts';

@@ -7,7 +7,7 @@
 import type { AnyStateMachine } from 'xstate';
 import { facts } from '../../protocol/cluster/local-events.ts';
 import { messages } from '../../protocol/cluster/messages.ts';
-import { lan } from '../../protocol/district/timing.ts';
+import { lan } from '../../protocol/cluster/timing.ts';
 import {
   type Context,
   type EventDomain,

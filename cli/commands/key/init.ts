@@ -1,8 +1,8 @@
 /** `greenwave key init`: creates the root and the first administrator of a new district. */
 
-import { createAdHocDistrict } from '../../../runtime/ad-hoc/district.ts';
-import { readDistrict } from '../../../runtime/files/district-file.ts';
-import { initialiseKeys } from '../../../runtime/keys/administration/administration.ts';
+import { createAdHocDistrict } from '../../../runtime/district/ad-hoc/district.ts';
+import { readDistrict } from '../../../runtime/district/files/district-file.ts';
+import { initialiseKeys } from '../../../runtime/district/keys/administration/administration.ts';
 import { DocumentedCommand } from '../../options/documented-command.ts';
 import { readInvocation } from '../../options/invocation.ts';
 import { administratorOption, outOption } from '../../options/key-options.ts';

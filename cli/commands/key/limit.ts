@@ -7,7 +7,7 @@ import {
   LIMITED_COMMANDS,
   type OperatorLimits,
 } from '../../../protocol/cluster/operator-limits.ts';
-import { createLimitedKey } from '../../../runtime/keys/administration/shared-key-creation.ts';
+import { createLimitedKey } from '../../../runtime/district/keys/administration/shared-key-creation.ts';
 import { commaSeparatedList } from '../../options/list-option.ts';
 import { MIGRATION_ADVICE } from '../../output/key-text.ts';
 import { printOutput } from '../../output/result.ts';

@@ -3,7 +3,7 @@
 import {
   type AdministrationOptions,
   listHolders,
-} from '../../../runtime/keys/administration/administration.ts';
+} from '../../../runtime/district/keys/administration/administration.ts';
 import { ClusterCommand } from '../../options/cluster-command.ts';
 import { offlineOption, sessionOptions } from '../../options/key-options.ts';
 import { toHolderJson } from '../../output/holder-json.ts';

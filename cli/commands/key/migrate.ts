@@ -6,8 +6,8 @@ import {
   disableSharedKeys,
   type MigrationOptions,
   migrateKeys,
-} from '../../../runtime/keys/administration/key-migration.ts';
-import type { SessionOptions } from '../../../runtime/keys/administration/key-session.ts';
+} from '../../../runtime/district/keys/administration/key-migration.ts';
+import type { SessionOptions } from '../../../runtime/district/keys/administration/key-session.ts';
 import { ClusterCommand } from '../../options/cluster-command.ts';
 import { administratorOption, outOption, sessionOptions } from '../../options/key-options.ts';
 import { commaSeparatedList } from '../../options/list-option.ts';

@@ -4,7 +4,7 @@ import { Option } from 'commander';
 import {
   type AdministrationOptions,
   revokeHolder,
-} from '../../../runtime/keys/administration/administration.ts';
+} from '../../../runtime/district/keys/administration/administration.ts';
 import { ClusterCommand } from '../../options/cluster-command.ts';
 import { offlineOption, parsePastTime, sessionOptions } from '../../options/key-options.ts';
 import { toRevocationJson } from '../../output/holder-json.ts';

@@ -9,7 +9,7 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
-import { makePrivateFolder } from '../../../cabinet/host/private-folder.ts';
+import { makePrivateFolder } from '../../../platform/private-folder.ts';
 import { CENTRE, listMembers, OPERATOR } from '../../../gateways/city/setup/city-members.ts';
 import {
   buildGatewayLogin,

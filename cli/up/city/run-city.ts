@@ -7,8 +7,8 @@
 import type { ChildProcess } from 'node:child_process';
 import { computeMaxShutdownMs } from '../../../cabinet/rules/timing-rules.ts';
 import type { CentreLine } from '../../../gateways/city/centre/run-centre.ts';
-import { readCity } from '../../../runtime/files/city-file.ts';
-import { readDistrict, shippedDistrict } from '../../../runtime/files/district-file.ts';
+import { readCity } from '../../../runtime/district/files/city-file.ts';
+import { readDistrict, shippedDistrict } from '../../../runtime/district/files/district-file.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { printError } from '../../../runtime/io/live-output.ts';
 import { formatLocalCommand } from '../../../runtime/io/local-command.ts';

@@ -5,7 +5,7 @@
  */
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { numbersOf } from '../../../protocol/district/numbers.ts';
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import { LogError } from '../log-error.ts';
 import type { LogEvent } from '../log-event.ts';
 import { createJournalEvents } from '../recording/journal-events.ts';

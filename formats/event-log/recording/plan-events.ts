@@ -1,6 +1,6 @@
 /** Derives coordination events from the active plan: pattern, cycle length, offset and splits. */
 import { mod, roundToMs } from '../../../protocol/arithmetic.ts';
-import { planOf } from '../../../protocol/cluster/free-plans.ts';
+import { planOf } from '../../../protocol/district/log/free-plans.ts';
 import { cycleTimingOf, NO_CYCLE, type Plan, runsFree } from '../../../protocol/district/plan.ts';
 import { greenGroupsOf } from '../../../protocol/district/queries.ts';
 import {

@@ -5,7 +5,7 @@
  */
 import { isGreen, type Lamps } from '../../../protocol/cabinet/lamp.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
-import type { Termination } from '../../../protocol/green-reasons.ts';
+import type { Termination } from '../../../protocol/district/status/green-reasons.ts';
 import { FORCE_OFF, GAP_OUT, MAX_OUT } from '../event-codes.ts';
 import type { CabinetEvent } from './cabinet-event.ts';
 import type { LogEventSource, RecordingContext } from './log-event-source.ts';

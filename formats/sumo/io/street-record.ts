@@ -4,7 +4,7 @@
  * options, so the configuration names that file in a processing instruction.
  */
 import { tryParseJson } from '../../../protocol/json.ts';
-import { FOOT_M } from '../../../protocol/length.ts';
+import { FOOT_M } from '../../../protocol/district/length.ts';
 import { type Static, Type } from '../../../protocol/schema.ts';
 import { schemaCheck } from '../../../protocol/schema-check.ts';
 import { SumoError } from './error.ts';

@@ -1,7 +1,7 @@
 /** Reads the `--places` file, which positions districts on the city map. */
 
 import { isRecord } from '../../../protocol/json.ts';
-import { parseFile } from '../../../runtime/files/district-file.ts';
+import { parseFile } from '../../../runtime/district/files/district-file.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import type { DistrictOffset } from './layout.ts';
 

@@ -24,9 +24,9 @@ import {
   type DistrictClient,
   identifyAuthor,
   type LampStatus,
-} from '../../../runtime/operator/district-client.ts';
-import { DistrictReports } from '../../../runtime/operator/district-reports.ts';
-import { rejectionError } from '../../../runtime/operator/observer.ts';
+} from '../../../runtime/district/operator/district-client.ts';
+import { DistrictReports } from '../../../runtime/district/operator/district-reports.ts';
+import { rejectionError } from '../../../runtime/district/operator/observer.ts';
 import { checkKeyLimits } from '../order-authoriser.ts';
 import type { GatewayResponses, RelayedEvent } from '../queries.ts';
 import { createUnknownOutcomeError, sendCommand } from './command-sender.ts';

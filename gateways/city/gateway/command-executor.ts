@@ -10,7 +10,7 @@ import {
   RefusalError,
   UnknownOutcomeError,
 } from '../../../runtime/files/operator-error.ts';
-import type { DistrictClient } from '../../../runtime/operator/district-client.ts';
+import type { DistrictClient } from '../../../runtime/district/operator/district-client.ts';
 import type { RemoteCommand } from '../order-authoriser.ts';
 import type { GatewayResponses } from '../queries.ts';
 

@@ -14,7 +14,7 @@ import { Type } from '../../../protocol/schema.ts';
 import { type SchemaCheck, schemaCheck } from '../../../protocol/schema-check.ts';
 import type { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
 import type { SignedRecord } from '../../../runtime/keys/holders/signed-record.ts';
-import type { Observer } from '../../../runtime/operator/observer.ts';
+import type { Observer } from '../../../runtime/district/operator/observer.ts';
 import { sendResponse } from '../client/request-reply.ts';
 import { EventBuffer, FRESH_REPORT_MS } from '../event-buffer.ts';
 import { decodeJson } from '../messages.ts';

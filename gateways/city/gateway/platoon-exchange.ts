@@ -4,7 +4,7 @@
  * server. Forecasts are fire-and-forget: they are neither stored nor acknowledged.
  */
 import type { NatsConnection, Subscription } from '@nats-io/transport-node';
-import type { GreenwaveNode } from '../../../actors/node/node.ts';
+import type { GreenwaveNode } from '../../../actors/district/node/node.ts';
 import type { BusEvent } from '../../../protocol/cluster/event.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { BorderForecasts } from '../border-forecasts.ts';

@@ -8,7 +8,7 @@ import { randomUUID } from 'node:crypto';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { persistGatewayKeys } from '../../../runtime/keys/gateway-key.ts';
-import { type JoinOptions, withObserver } from '../../../runtime/operator/observer.ts';
+import { type JoinOptions, withObserver } from '../../../runtime/district/operator/observer.ts';
 import { connectPersistently, type NatsOptions } from '../client/connection.ts';
 import { Gateway } from '../gateway.ts';
 import { CorridorMember } from './corridor-member.ts';

@@ -4,7 +4,7 @@
  * every missing event falls within a reported monitoring gap.
  */
 
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import type { Violation } from '../../../simulation/checks/invariants.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import { createSimulation } from '../../../simulation/district/simulation.ts';

@@ -3,7 +3,7 @@
  * commit time of each log entry.
  */
 
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import type { Simulation } from '../../../simulation/district/simulation.ts';
 import { entryToEvent } from '../district-report.ts';
 

@@ -1,6 +1,6 @@
 /** A simulated gateway that crashes at random times and restarts on a randomly chosen node. */
 
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import type { Random } from '../../../simulation/district/random.ts';
 import type { Simulation } from '../../../simulation/district/simulation.ts';
 import { Gateway } from '../gateway.ts';

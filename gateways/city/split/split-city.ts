@@ -6,7 +6,7 @@ import type { Border, DistrictFile, Link } from '../../../protocol/district/dist
 import { numbersOf } from '../../../protocol/district/numbers.ts';
 import { restrictTimetable } from '../../../protocol/district/plan-timetable.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
-import { type Discovery, discoveryDefault } from '../../../protocol/district/timing.ts';
+import { type Discovery, discoveryDefault } from '../../../protocol/cluster/timing.ts';
 import type { Vertex } from './bisection.ts';
 import { computeCoupling } from './coupling.ts';
 import { partition } from './partition.ts';

@@ -6,7 +6,7 @@
  */
 import { Socket } from 'node:net';
 import modbus from 'jsmodbus';
-import { hostClock } from '../../../cabinet/host/host-clock.ts';
+import { hostClock } from '../../../platform/host-clock.ts';
 import { sumOf } from '../../../protocol/arithmetic.ts';
 import type { ModbusAddress, ModbusSource } from '../wiring/wiring.ts';
 import type { Channel, Failure } from './channel.ts';

@@ -5,7 +5,7 @@
  */
 import { randomBytes } from 'node:crypto';
 import mqtt, { type MqttClient } from 'mqtt';
-import { hostClock } from '../../../cabinet/host/host-clock.ts';
+import { hostClock } from '../../../platform/host-clock.ts';
 import type { MqttAddress, MqttSource } from '../wiring/wiring.ts';
 import type { Channel, Failure } from './channel.ts';
 import { MqttChannels } from './mqtt-channels.ts';

@@ -1,6 +1,6 @@
 /** Checks that apply to both sources and channels of a wiring table. */
 import { SENSOR_RANGE_M } from '../../../protocol/cabinet/sensor-readings.ts';
-import { parseLength } from '../../../protocol/length.ts';
+import { parseLength } from '../../../protocol/district/length.ts';
 
 /** Reports a mistake in an entry of the table, at `key` or else at the entry itself. */
 export type ReportMistake = (key: string | undefined, message: string) => void;

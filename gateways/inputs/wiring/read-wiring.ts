@@ -9,7 +9,7 @@ import {
 import { findSchemaProblems } from '../../../protocol/district/check-district.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { schemaCheck } from '../../../protocol/schema-check.ts';
-import { parseFile, problemsError } from '../../../runtime/files/district-file.ts';
+import { parseFile, problemsError } from '../../../runtime/district/files/district-file.ts';
 import type { ReportMistake } from './entry-checks.ts';
 import { resolveAddress } from './resolve-address.ts';
 import { findUndetectedGroups, presenceLanesOf, resolveSensor } from './resolve-sensor.ts';

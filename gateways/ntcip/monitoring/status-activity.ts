@@ -7,7 +7,7 @@ import {
   createChangeFilter,
   type DetectionState,
   type ListedCall,
-} from '../../../protocol/journal/activity-lines.ts';
+} from '../../../protocol/district/journal/activity-lines.ts';
 import { PREEMPT_STATE } from '../controller/objects.ts';
 import { formatDetectorName, type PhaseMap } from '../controller/phase-map.ts';
 import type { Status } from '../controller/status.ts';

@@ -5,7 +5,7 @@
  */
 import type { DistrictAlarm } from '../../../protocol/alarms.ts';
 import { toAuditName } from '../../../protocol/cluster/audit.ts';
-import type { DistrictClient } from '../../../runtime/operator/district-client.ts';
+import type { DistrictClient } from '../../../runtime/district/operator/district-client.ts';
 import { type AlarmId, alarmKeyOf } from '../session/equipment.ts';
 import { toSxlAlarm } from './district-alarms.ts';
 import type { IntersectionView } from './intersection-view.ts';

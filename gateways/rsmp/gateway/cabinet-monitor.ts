@@ -8,7 +8,7 @@ import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
-import { sensorsAt } from '../../../runtime/sockets/sensor-socket.ts';
+import { sensorsAt } from '../../../runtime/district/sockets/sensor-socket.ts';
 
 /** Delay between attempts to connect to the lamp driver. */
 const RECONNECT_DELAY_MS = 2_000;

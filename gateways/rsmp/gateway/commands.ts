@@ -7,11 +7,11 @@
 import { isEndedBy, isLampOrder } from '../../../machines/district/commands/overrides.ts';
 import { findOutdatedBase } from '../../../machines/district/proposals/derived-commands.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
-import { type Order, orderedLamps } from '../../../protocol/cluster/operator-orders.ts';
+import { type Order, orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import { cycleTimingOf, markFreeIntersections, runsFree } from '../../../protocol/district/plan.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
-import { describeWait } from '../../../protocol/startup-status.ts';
+import { describeWait } from '../../../protocol/district/status/startup-status.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import type { Arguments, SupportedCommand } from '../exchange-list/commands.ts';
 import { type Component, type SiteNames, UncertainOutcomeError } from '../session/equipment.ts';

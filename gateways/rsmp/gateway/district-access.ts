@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type Audit, toAuditName } from '../../../protocol/cluster/audit.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import { OperatorError, UnknownOutcomeError } from '../../../runtime/files/operator-error.ts';
-import type { Observer } from '../../../runtime/operator/observer.ts';
+import type { Observer } from '../../../runtime/district/operator/observer.ts';
 import { UncertainOutcomeError } from '../session/equipment.ts';
 
 /** Commands wait for an election this long after the last leader. Later, they are refused at once. */

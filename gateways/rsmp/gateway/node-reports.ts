@@ -4,8 +4,8 @@
  */
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { InboundMessage } from '../../../protocol/cluster/event.ts';
-import type { Order } from '../../../protocol/cluster/operator-orders.ts';
-import { findWait, type NodeWait } from '../../../protocol/startup-status.ts';
+import type { Order } from '../../../protocol/district/log/operator-orders.ts';
+import { findWait, type NodeWait } from '../../../protocol/district/status/startup-status.ts';
 
 /** A node counts as unreachable after this time without a message: three status requests. */
 export const CONTACT_TIMEOUT_MS = 30_000;

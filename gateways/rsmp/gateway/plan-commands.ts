@@ -11,7 +11,7 @@ import {
   isIneffectiveCycleChange,
   type PlanChanges,
 } from '../../../machines/signals/coordination/plan-changes.ts';
-import { createAdoptCommand, planOf } from '../../../protocol/cluster/free-plans.ts';
+import { createAdoptCommand, planOf } from '../../../protocol/district/log/free-plans.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
 import { checkPlan } from '../../../protocol/district/check-intersection.ts';

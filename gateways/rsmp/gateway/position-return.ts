@@ -2,7 +2,7 @@
  * Times the command M0001 `NormalControl` with a timeout, after which the previous flash or dark
  * override returns. The nodes time only overrides, and normal control is the absence of one.
  */
-import type { Order } from '../../../protocol/cluster/operator-orders.ts';
+import type { Order } from '../../../protocol/district/log/operator-orders.ts';
 
 interface Scheduled {
   readonly order: Order;

@@ -5,7 +5,7 @@
  */
 import { createHash, timingSafeEqual } from 'node:crypto';
 import { closeSync, fstatSync, openSync, readFileSync } from 'node:fs';
-import { replacePrivateFilesSync } from '../../../cabinet/host/durable-file.ts';
+import { replacePrivateFilesSync } from '../../../platform/durable-file.ts';
 import { tryParseJson } from '../../../protocol/json.ts';
 import { Type } from '../../../protocol/schema.ts';
 import { schemaCheck } from '../../../protocol/schema-check.ts';

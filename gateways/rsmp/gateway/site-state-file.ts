@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { replacePrivateFilesSync } from '../../../cabinet/host/durable-file.ts';
+import { replacePrivateFilesSync } from '../../../platform/durable-file.ts';
 import { schemaCheck } from '../../../protocol/schema-check.ts';
 import { describeCause, formatWriteError } from '../../../runtime/files/system-errors.ts';
 import { type PersistedSiteState, persistedSiteStateSchema } from '../session/persisted-state.ts';

@@ -3,8 +3,8 @@
  * that offset. Pure helper functions for `timekeeper.ts` and for every machine that stores an
  * estimate.
  */
-import type { Timing } from '../../../protocol/district/timing.ts';
-import { maxDriftMs } from '../../../protocol/district/timing.ts';
+import type { Timing } from '../../../protocol/cluster/timing.ts';
+import { maxDriftMs } from '../../../protocol/cluster/timing.ts';
 
 export interface Sample {
   /** Clock offset: the leader's time minus the local time. */

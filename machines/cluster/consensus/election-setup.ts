@@ -8,7 +8,7 @@ import {
   type VoteRefusalCode,
 } from '../../../protocol/cluster/reason-codes.ts';
 import { ALL } from '../../../protocol/cluster/requests.ts';
-import type { Timing } from '../../../protocol/district/timing.ts';
+import type { Timing } from '../../../protocol/cluster/timing.ts';
 import { assertVote } from './invariants.ts';
 import {
   buildVoteResponse,

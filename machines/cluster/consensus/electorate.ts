@@ -28,7 +28,7 @@ import {
   type Voter,
 } from '../../../protocol/cluster/log-commands.ts';
 import { isRetired, isSameVoter, VOLATILE_STORE } from '../../../protocol/cluster/roster.ts';
-import type { Timing } from '../../../protocol/district/timing.ts';
+import type { Timing } from '../../../protocol/cluster/timing.ts';
 import { type Pairs, valueAt, withoutPair, withPair } from '../../collections/immutable-map.ts';
 import { applyEventToState, initialState } from '../../district/replicated-state/apply-command.ts';
 import { isMajority } from './quorum.ts';

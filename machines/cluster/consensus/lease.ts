@@ -51,7 +51,7 @@ import type {
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import { ALL, type LeaseReadRequest } from '../../../protocol/cluster/requests.ts';
 import { type LeaseBound, maxLeaseBound } from '../../../protocol/cluster/timing-change.ts';
-import type { Timing } from '../../../protocol/district/timing.ts';
+import type { Timing } from '../../../protocol/cluster/timing.ts';
 import { isMajority, isVoter } from './quorum.ts';
 
 /**

@@ -28,7 +28,7 @@ import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/cluste
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import type { Topology } from '../../../protocol/cluster/membership-messages.ts';
 import type { Send } from '../../../protocol/cluster/requests.ts';
-import type { Timing } from '../../../protocol/district/timing.ts';
+import type { Timing } from '../../../protocol/cluster/timing.ts';
 import { type Pairs, valueAt, withoutPair, withPair } from '../../collections/immutable-map.ts';
 import { isMajority } from './quorum.ts';
 

@@ -6,7 +6,7 @@
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import type { VoteRefusalCode } from '../../../protocol/cluster/reason-codes.ts';
 import type { Send, Write } from '../../../protocol/cluster/requests.ts';
-import type { Timing } from '../../../protocol/district/timing.ts';
+import type { Timing } from '../../../protocol/cluster/timing.ts';
 import { lookUp } from '../../collections/immutable-map.ts';
 
 export interface LogEnd {

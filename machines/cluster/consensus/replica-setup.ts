@@ -8,7 +8,7 @@ import type {
   Stamped,
 } from '../../../protocol/cluster/event.ts';
 import type { AppendRequest } from '../../../protocol/cluster/requests.ts';
-import type { Timing } from '../../../protocol/district/timing.ts';
+import type { Timing } from '../../../protocol/cluster/timing.ts';
 import { recordProposalTime, recordReceiptTimes } from '../../district/orders/call-entries.ts';
 import { initialState } from '../../district/replicated-state/apply-command.ts';
 import { handleFollowerHeartbeat, resendAfter, resendUncommitted, sendChunk } from './catch-up.ts';

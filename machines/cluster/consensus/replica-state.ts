@@ -6,7 +6,7 @@
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Command, State, Voter } from '../../../protocol/cluster/log-commands.ts';
 import type { Snapshot, StoredLog } from '../../../protocol/cluster/stored-log.ts';
-import type { Timing } from '../../../protocol/district/timing.ts';
+import type { Timing } from '../../../protocol/cluster/timing.ts';
 import {
   dropAppendTimes,
   findAppendTime,

@@ -21,7 +21,7 @@ import type { FactOf, InboundMessageOf } from '../../../protocol/cluster/event.t
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import { VIEW_MAX } from '../../../protocol/cluster/membership-messages.ts';
 import { VOLATILE_STORE } from '../../../protocol/cluster/roster.ts';
-import { lan } from '../../../protocol/district/timing.ts';
+import { lan } from '../../../protocol/cluster/timing.ts';
 import { type Pairs, valueAt, withoutPair, withPair } from '../../collections/immutable-map.ts';
 import { isUpToDate, type LogEnd } from '../consensus/quorum.ts';
 

@@ -18,7 +18,7 @@
  *   merge.
  * - Adopting a peer's configuration without confirmation from the log.
  */
-import { contractDigest, type Discovery, type Timing } from '../../../protocol/district/timing.ts';
+import { contractDigest, type Discovery, type Timing } from '../../../protocol/cluster/timing.ts';
 
 /**
  * Digests of the cluster configurations that a node knows: the active one, the one in its district

@@ -4,7 +4,7 @@ import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/cluste
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import { VIEW_MAX } from '../../../protocol/cluster/membership-messages.ts';
 import { ALL, type Send } from '../../../protocol/cluster/requests.ts';
-import type { Timing } from '../../../protocol/district/timing.ts';
+import type { Timing } from '../../../protocol/cluster/timing.ts';
 import {
   lookUp,
   type Pairs,

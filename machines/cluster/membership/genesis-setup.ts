@@ -6,7 +6,7 @@ import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import type { Ballot, Proposal } from '../../../protocol/cluster/membership-messages.ts';
 import type { Message } from '../../../protocol/cluster/messages.ts';
 import { ALL } from '../../../protocol/cluster/requests.ts';
-import type { Timing } from '../../../protocol/district/timing.ts';
+import type { Timing } from '../../../protocol/cluster/timing.ts';
 import { type Pairs, valueAt, withoutPair, withPair } from '../../collections/immutable-map.ts';
 import { isPreferred, type Sighting } from './cluster-preference.ts';
 import {

@@ -13,7 +13,7 @@
  */
 import type { Topology } from '../../../protocol/cluster/membership-messages.ts';
 import { ALL_TO_ALL_MAX } from '../../../protocol/cluster/membership-messages.ts';
-import type { Timing } from '../../../protocol/district/timing.ts';
+import type { Timing } from '../../../protocol/cluster/timing.ts';
 import { findEntry, MONITORS, monitoredBy, monitorsOf, type Ring } from './monitor-ring.ts';
 
 /** What the plan depends on. */

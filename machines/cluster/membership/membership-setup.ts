@@ -6,7 +6,7 @@ import {
   INCARNATION_STABLE_MS,
 } from '../../../protocol/cluster/incarnation.ts';
 import { ALL_TO_ALL_MAX } from '../../../protocol/cluster/membership-messages.ts';
-import { contractDigest } from '../../../protocol/district/timing.ts';
+import { contractDigest } from '../../../protocol/cluster/timing.ts';
 import { valueAt } from '../../collections/immutable-map.ts';
 import {
   compareView,

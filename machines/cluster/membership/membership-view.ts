@@ -7,7 +7,7 @@ import type { Emitted, FactOf, InboundMessageOf, Only } from '../../../protocol/
 import { VIEW_MAX } from '../../../protocol/cluster/membership-messages.ts';
 import { isOutdatedNode } from '../../../protocol/cluster/required-features.ts';
 
-import { contractDifferences, contractDigest } from '../../../protocol/district/timing.ts';
+import { contractDifferences, contractDigest } from '../../../protocol/cluster/timing.ts';
 import {
   lookUp,
   valueAt,

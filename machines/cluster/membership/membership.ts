@@ -26,7 +26,7 @@
  * The delays, guards and actions are in `membership-setup.ts`.
  */
 import { assign } from 'xstate';
-import { contractDigest } from '../../../protocol/district/timing.ts';
+import { contractDigest } from '../../../protocol/cluster/timing.ts';
 import { computeDigests } from './compatible-contracts.ts';
 import { membershipSetup } from './membership-setup.ts';
 

@@ -20,7 +20,7 @@ import {
 } from 'xstate';
 import { assert } from '../../../protocol/assert.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
-import type { Timing } from '../../../protocol/district/timing.ts';
+import type { Timing } from '../../../protocol/cluster/timing.ts';
 import { lookUp } from '../../collections/immutable-map.ts';
 import { buildProbe, type MonitoringState } from './monitor-assignment.ts';
 import { type IntervalStats, phiAfter } from './phi-accrual.ts';

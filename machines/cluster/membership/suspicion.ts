@@ -2,7 +2,7 @@
  * The failure detector's record of a peer, and the deadlines at which `peer.ts` escalates: suspicion,
  * direct probe, indirect probes and failure.
  */
-import type { Timing } from '../../../protocol/district/timing.ts';
+import type { Timing } from '../../../protocol/cluster/timing.ts';
 import { computeIntervalStats, type IntervalStats, timeToPhiMs } from './phi-accrual.ts';
 
 /**

@@ -26,7 +26,7 @@ import {
   type Ledger,
   RECEIPTS_MAX,
 } from '../../../protocol/cluster/replicated-actor.ts';
-import { lan } from '../../../protocol/district/timing.ts';
+import { lan } from '../../../protocol/cluster/timing.ts';
 
 /** An entry never displaces its own receipts, and they leave room for the state in a frame. */
 const ENTRY_BATCHES_MAX = RECEIPTS_MAX / 4;

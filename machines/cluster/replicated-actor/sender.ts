@@ -18,7 +18,7 @@ import {
   type Ledger,
   type Receipt,
 } from '../../../protocol/cluster/replicated-actor.ts';
-import { lan } from '../../../protocol/district/timing.ts';
+import { lan } from '../../../protocol/cluster/timing.ts';
 
 interface Context {
   readonly leader: string | null;

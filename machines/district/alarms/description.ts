@@ -4,7 +4,7 @@ import {
   describeStartupStatus,
   type LossStatus,
   mayHaveLostOrder,
-} from '../../../protocol/startup-status.ts';
+} from '../../../protocol/district/status/startup-status.ts';
 import { end, raise, type Watcher } from './watcher.ts';
 
 const describeLoss = (status: LossStatus, intersection: string): string =>

@@ -4,7 +4,7 @@
  */
 import type { AlarmKind } from '../../../protocol/alarm-table.ts';
 import { isFlashing, isOutOfService } from '../../../protocol/cabinet/lamp.ts';
-import { orderedLamps } from '../../../protocol/cluster/operator-orders.ts';
+import { orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
 import { end, isActive, type NodeView, raise, type Step, type Watcher } from './watcher.ts';
 
 /**

@@ -2,7 +2,7 @@
 import { describeOldDriver } from '../../../protocol/cabinet/driver-features.ts';
 import { isOutOfService } from '../../../protocol/cabinet/lamp.ts';
 import { LATCHED_PREFIX, parseRefusalCode } from '../../../protocol/cabinet/latch-refusal.ts';
-import { orderedLamps } from '../../../protocol/cluster/operator-orders.ts';
+import { orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
 import { end, isActive, type NodeView, raise, type Watcher } from './watcher.ts';
 
 interface Lamps {

@@ -1,5 +1,5 @@
 /** Raises the alarms about orders and preemptions whose remaining time is unknown. */
-import { formatOverride } from '../../../protocol/cluster/order-text.ts';
+import { formatOverride } from '../../../protocol/district/log/order-text.ts';
 import { end, raise, type Watcher } from './watcher.ts';
 
 export const ordersWatcher: Watcher<'orders'> = {

@@ -10,7 +10,7 @@ import {
   describeLostSignals,
   hasFallbackCycle,
 } from '../../../protocol/cabinet/fallback-notice.ts';
-import { orderedLamps } from '../../../protocol/cluster/operator-orders.ts';
+import { orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
 import { intersectionsOf, isRetired, isVacant } from '../../../protocol/cluster/roster.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';

@@ -1,6 +1,6 @@
 /** Raises the alarms about commands that a cabinet's verifier refuses, or whose key is revoked. */
 import { formatLogCommand } from '../../../protocol/cluster/command-traits.ts';
-import { formatOverride } from '../../../protocol/cluster/order-text.ts';
+import { formatOverride } from '../../../protocol/district/log/order-text.ts';
 import { end, type Findings, raise, type Watcher } from './watcher.ts';
 
 /** A node that catches up passes old states, whose commands no revocation lists. */

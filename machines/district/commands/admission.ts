@@ -5,7 +5,7 @@ import { MEMBERS_MAX, type Member, type State } from '../../../protocol/cluster/
 import { byNode, descriptionOf, isRetired } from '../../../protocol/cluster/roster.ts';
 import { checkIntersection } from '../../../protocol/district/check-intersection.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
-import { contractDifferences } from '../../../protocol/district/timing.ts';
+import { contractDifferences } from '../../../protocol/cluster/timing.ts';
 import type { CommandHandlers } from './command-handler.ts';
 import { digestDescription } from './file-values.ts';
 

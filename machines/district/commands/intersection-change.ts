@@ -28,12 +28,12 @@
  */
 
 import { formatProblemPath } from '../../../protocol/assert.ts';
-import { hasSameNodes, hasSameWiring } from '../../../protocol/change/wiring.ts';
-import { createFlashOrderCommand } from '../../../protocol/cluster/alarm-advice.ts';
+import { hasSameNodes, hasSameWiring } from '../../../protocol/district/change/wiring.ts';
+import { createFlashOrderCommand } from '../../../protocol/district/alarms/alarm-advice.ts';
 import type { Decoded } from '../../../protocol/cluster/decoded-command.ts';
-import type { Changeover } from '../../../protocol/cluster/intersection-change.ts';
+import type { Changeover } from '../../../protocol/district/log/intersection-change.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
-import { formatOverride } from '../../../protocol/cluster/order-text.ts';
+import { formatOverride } from '../../../protocol/district/log/order-text.ts';
 import { byNode, descriptionOf, VACANT } from '../../../protocol/cluster/roster.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import { checkIntersection, checkPlan } from '../../../protocol/district/check-intersection.ts';

@@ -10,7 +10,7 @@ import {
   type Merges,
   type Receipt,
 } from '../../../protocol/cluster/merge-record.ts';
-import { ACKNOWLEDGEMENT_ID, MERGE_STEP_ID } from '../../../protocol/cluster/preempt-clear.ts';
+import { ACKNOWLEDGEMENT_ID, MERGE_STEP_ID } from '../../../protocol/district/log/preempt-clear.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { CommandHandlers } from './command-handler.ts';

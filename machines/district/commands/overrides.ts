@@ -1,5 +1,5 @@
 /**
- * Gives and ends operator overrides (`protocol/cluster/operator-orders.ts`), and converts between
+ * Gives and ends operator overrides (`protocol/district/log/operator-orders.ts`), and converts between
  * them and the values of their registers. After a merge, a timed override suspends the concurrent
  * ones that rank below it.
  */
@@ -13,8 +13,8 @@ import {
   orderedLamps,
   SUSPENDED_MAX,
   targetsOf,
-} from '../../../protocol/cluster/operator-orders.ts';
-import { formatTargets } from '../../../protocol/cluster/order-text.ts';
+} from '../../../protocol/district/log/operator-orders.ts';
+import { formatTargets } from '../../../protocol/district/log/order-text.ts';
 import { descriptionOf } from '../../../protocol/cluster/roster.ts';
 import { omit } from '../../../protocol/collections.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';

@@ -1,6 +1,6 @@
 /** Tells from its id whether a leader, an operator or a control centre selected a plan. */
 
-import { planOf } from '../../../protocol/cluster/free-plans.ts';
+import { planOf } from '../../../protocol/district/log/free-plans.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 

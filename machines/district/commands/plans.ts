@@ -2,7 +2,7 @@
 
 import { formatProblemPath } from '../../../protocol/assert.ts';
 import { isCommonFeature } from '../../../protocol/cluster/features.ts';
-import { planOf, withPlan } from '../../../protocol/cluster/free-plans.ts';
+import { planOf, withPlan } from '../../../protocol/district/log/free-plans.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { descriptionOf, intersectionsOf } from '../../../protocol/cluster/roster.ts';
 import { checkPlan } from '../../../protocol/district/check-intersection.ts';

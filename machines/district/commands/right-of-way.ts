@@ -42,19 +42,19 @@
  *   not account for messages that are still in flight.
  */
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
-import { orderedLamps } from '../../../protocol/cluster/operator-orders.ts';
+import { orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
 import type {
   Grant,
   Interval,
   NodeRegistration,
   RightOfWay,
   Timescale,
-} from '../../../protocol/cluster/right-of-way.ts';
+} from '../../../protocol/district/log/right-of-way.ts';
 import { descriptionOf } from '../../../protocol/cluster/roster.ts';
 import { conflictsOf } from '../../../protocol/district/check-intersection.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { isShared, nodesOf } from '../../../protocol/district/queries.ts';
-import { maxDriftMs, type Timing } from '../../../protocol/district/timing.ts';
+import { maxDriftMs, type Timing } from '../../../protocol/cluster/timing.ts';
 import { memoise } from '../../../protocol/memoise.ts';
 import { validateNoChangeover } from './changeovers.ts';
 import type { CommandHandlers } from './command-handler.ts';

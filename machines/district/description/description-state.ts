@@ -3,7 +3,7 @@
  * functions for `description.ts`.
  */
 
-import { listDifferences } from '../../../protocol/change/differences.ts';
+import { listDifferences } from '../../../protocol/district/change/differences.ts';
 import type { State, Voter } from '../../../protocol/cluster/log-commands.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';

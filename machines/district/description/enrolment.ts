@@ -24,7 +24,7 @@ import { descriptionOf, isRetired } from '../../../protocol/cluster/roster.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Intersection, Link } from '../../../protocol/district/district.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
-import type { Timing } from '../../../protocol/district/timing.ts';
+import type { Timing } from '../../../protocol/cluster/timing.ts';
 import { type StatusInput, type StoreStatus, withholdsFile } from './startup-status.ts';
 
 export interface EnrolmentInput extends StatusInput {

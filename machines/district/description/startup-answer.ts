@@ -1,7 +1,7 @@
 /** Builds the response to a starting peer that asks about its intersection (`startup.ts`). */
 import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import type { Message } from '../../../protocol/cluster/messages.ts';
-import { type Order, orderedLamps } from '../../../protocol/cluster/operator-orders.ts';
+import { type Order, orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
 import type { Snapshot } from '../../../protocol/cluster/stored-log.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import { isUndecided, keptDescriptionOf } from '../commands/merge-records.ts';

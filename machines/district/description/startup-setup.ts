@@ -3,7 +3,7 @@ import { assertEvent, assign, emit, enqueueActions, not, setup } from 'xstate';
 import { isGreen } from '../../../protocol/cabinet/lamp.ts';
 import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import { VIEW_MAX } from '../../../protocol/cluster/membership-messages.ts';
-import { orderedLamps } from '../../../protocol/cluster/operator-orders.ts';
+import { orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
 import { ALL } from '../../../protocol/cluster/requests.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import { isShared } from '../../../protocol/district/queries.ts';

@@ -4,7 +4,7 @@
  * The reported status is a function of it and of the state of `startup.ts`.
  */
 import type { Write } from '../../../protocol/cluster/requests.ts';
-import type { StartupStatus } from '../../../protocol/startup-status.ts';
+import type { StartupStatus } from '../../../protocol/district/status/startup-status.ts';
 import type { StoredLog } from '../../cluster/consensus/replica-state.ts';
 import type { AgreedDescription } from './description-choice.ts';
 

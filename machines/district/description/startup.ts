@@ -37,7 +37,7 @@
  * have a cluster configuration for which membership rejects every peer.
  */
 import { matchesState, type StateValue } from 'xstate';
-import type { StartupStatus } from '../../../protocol/startup-status.ts';
+import type { StartupStatus } from '../../../protocol/district/status/startup-status.ts';
 import { startupSetup } from './startup-setup.ts';
 import { type Context, createContext } from './startup-state.ts';
 import {

@@ -11,7 +11,7 @@ import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import type { Message } from '../../../protocol/cluster/messages.ts';
 import { ALL, type Write } from '../../../protocol/cluster/requests.ts';
 import { VOLATILE_STORE } from '../../../protocol/cluster/roster.ts';
-import type { Timing } from '../../../protocol/district/timing.ts';
+import type { Timing } from '../../../protocol/cluster/timing.ts';
 import type { StoredLog } from '../../cluster/consensus/replica-state.ts';
 import { applyLogWrite, replayLog } from '../../cluster/consensus/stored-log.ts';
 import { mergesOf } from '../commands/merge-records.ts';

@@ -7,7 +7,7 @@
  * never prevents sending and withdraws nothing: it can only end the wait for its own target.
  */
 import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
-import type { Obstacle } from '../../../protocol/obstacle.ts';
+import type { Obstacle } from '../../../protocol/district/status/obstacle.ts';
 
 /**
  * How long an obstacle that needs a person must last before it ends a wait. A report may predate the

@@ -15,7 +15,7 @@
  * has expired. A machine that runs without it times a call from its commit, and clears it itself.
  */
 
-import { isNetworkCall } from '../../../protocol/cluster/calls.ts';
+import { isNetworkCall } from '../../../protocol/district/log/calls.ts';
 import type { FactOf } from '../../../protocol/cluster/event.ts';
 import type { Command, Preemption } from '../../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';

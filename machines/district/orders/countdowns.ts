@@ -5,7 +5,7 @@
  * The countdown of an override starts when the node first sees it, and pauses while the node is down.
  * It can therefore end late, but never early.
  */
-import type { Order } from '../../../protocol/cluster/operator-orders.ts';
+import type { Order } from '../../../protocol/district/log/operator-orders.ts';
 import { isForcingOrder, isTimed, withSuspended } from '../commands/overrides.ts';
 
 /** How far the time of day may lie outside an override's period before the two disagree. */

@@ -6,7 +6,7 @@ import {
   isNetworkCall,
   type NetworkCall,
   PRIORITY_CALLS_MAX,
-} from '../../../protocol/cluster/calls.ts';
+} from '../../../protocol/district/log/calls.ts';
 import type { FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import { computeCallPeriod, isSameTarget, type Period } from './active-calls.ts';

@@ -3,7 +3,7 @@
  * node removes from the replicated state. Pure helper functions for `orders.ts`.
  */
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
-import type { Order } from '../../../protocol/cluster/operator-orders.ts';
+import type { Order } from '../../../protocol/district/log/operator-orders.ts';
 import { withSuspended } from '../commands/overrides.ts';
 import {
   type Countdowns,

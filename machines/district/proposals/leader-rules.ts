@@ -16,7 +16,7 @@ import {
   ORDERS_CHANGED,
   ROSTER_DIFFERS,
 } from '../../../protocol/cluster/refusal-codes.ts';
-import type { Origin } from '../../../protocol/cluster/registers.ts';
+import type { Origin } from '../../../protocol/district/log/registers.ts';
 import { isOutdatedNode } from '../../../protocol/cluster/required-features.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import { findUnknownPlans } from '../../../protocol/district/plan-timetable.ts';

@@ -18,7 +18,7 @@ import {
   REGISTER_KINDS,
   type RegisterKind,
 } from '../../../protocol/cluster/log-commands.ts';
-import type { Position, Target, Write } from '../../../protocol/cluster/registers.ts';
+import type { Position, Target, Write } from '../../../protocol/district/log/registers.ts';
 
 export interface Value extends Write {
   readonly id: string;

@@ -8,7 +8,7 @@
  */
 
 import type { FactOf } from '../../../protocol/cluster/event.ts';
-import { planOf } from '../../../protocol/cluster/free-plans.ts';
+import { planOf } from '../../../protocol/district/log/free-plans.ts';
 import type { StoredLog } from '../../../protocol/cluster/stored-log.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 

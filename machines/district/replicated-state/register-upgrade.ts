@@ -8,7 +8,7 @@
  */
 
 import { isCommonFeature } from '../../../protocol/cluster/features.ts';
-import { createAdoptCommand } from '../../../protocol/cluster/free-plans.ts';
+import { createAdoptCommand } from '../../../protocol/district/log/free-plans.ts';
 import {
   type Command,
   type RegisterKind,
@@ -16,13 +16,13 @@ import {
   requestIdOf,
   type State,
 } from '../../../protocol/cluster/log-commands.ts';
-import type { Order } from '../../../protocol/cluster/operator-orders.ts';
+import type { Order } from '../../../protocol/district/log/operator-orders.ts';
 import type {
   Origin,
   Position,
   SuspendedRegisters,
   Target,
-} from '../../../protocol/cluster/registers.ts';
+} from '../../../protocol/district/log/registers.ts';
 import { VACANT } from '../../../protocol/cluster/roster.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import { digestDescription } from '../commands/file-values.ts';

@@ -5,7 +5,7 @@
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { hasInnerStopLines } from '../../../protocol/district/inner-stop-lines.ts';
 import { followsPlan } from '../../../protocol/district/queries.ts';
-import type { ExclusionReason } from '../../../protocol/retiming-exclusion.ts';
+import type { ExclusionReason } from '../../../protocol/district/status/retiming-exclusion.ts';
 import { findCycleGreens, type SignalTiming } from '../signal-control/plans/existing-timing.ts';
 import { computeGreenWindows, computeStageWindows } from './green-windows.ts';
 

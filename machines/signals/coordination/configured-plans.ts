@@ -6,7 +6,7 @@
  * timing, and an alarm names it. A plan is skipped as a whole only if it times no intersection.
  */
 
-import { planOf } from '../../../protocol/cluster/free-plans.ts';
+import { planOf } from '../../../protocol/district/log/free-plans.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
 import type { Days } from '../../../protocol/district/calendar.ts';

@@ -8,7 +8,7 @@
  * on the plan, and the committed plan replaces the recovered one as soon as it is known.
  */
 
-import { planOf } from '../../../protocol/cluster/free-plans.ts';
+import { planOf } from '../../../protocol/district/log/free-plans.ts';
 import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
 import type { StoredLog } from '../../../protocol/cluster/stored-log.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';

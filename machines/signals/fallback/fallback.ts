@@ -17,7 +17,7 @@
  */
 import { and, assertEvent, assign, emit, enqueueActions, not, or, setup } from 'xstate';
 import type { Emitted, FactOf } from '../../../protocol/cluster/event.ts';
-import { orderedLamps } from '../../../protocol/cluster/operator-orders.ts';
+import { orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import { isShared } from '../../../protocol/district/queries.ts';

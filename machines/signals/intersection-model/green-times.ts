@@ -5,7 +5,7 @@
  */
 
 import type { Intersection, Stage } from '../../../protocol/district/district.ts';
-import type { Termination } from '../../../protocol/green-reasons.ts';
+import type { Termination } from '../../../protocol/district/status/green-reasons.ts';
 import { listOncomingGroups, timingTableOf } from './timing-table.ts';
 
 export type GreenLamp = 'green' | 'greenPermissive';

@@ -8,7 +8,7 @@
  * before the interval ends.
  */
 
-import { orderedLamps } from '../../../protocol/cluster/operator-orders.ts';
+import { orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
 import type { Flash } from '../../../protocol/cluster/requests.ts';
 
 import { findFlashOrder } from '../../district/commands/flash-intervals.ts';

@@ -16,7 +16,7 @@
  * green would have to be cancelled and rescheduled, as for an emergency vehicle.
  */
 
-import type { Grant, Interval, RightOfWay } from '../../../protocol/cluster/right-of-way.ts';
+import type { Grant, Interval, RightOfWay } from '../../../protocol/district/log/right-of-way.ts';
 import type { Group } from '../../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../../protocol/district/queries.ts';
 import {

@@ -11,11 +11,11 @@ import type {
   Interval,
   RightOfWay,
   Timescale,
-} from '../../../protocol/cluster/right-of-way.ts';
+} from '../../../protocol/district/log/right-of-way.ts';
 import type { Group, Intersection, Stage } from '../../../protocol/district/district.ts';
 import { computeExitAmberMs, exitRedMsOf } from '../../../protocol/district/flash-displays.ts';
 import { greenGroupsOf, nodesOf } from '../../../protocol/district/queries.ts';
-import type { Timing } from '../../../protocol/district/timing.ts';
+import type { Timing } from '../../../protocol/cluster/timing.ts';
 import { computeIntergreenGapMs, computeLongestGapMs } from '../../district/commands/lease-gaps.ts';
 import {
   computeClearTimeMs,

@@ -19,7 +19,7 @@
  *   was in.
  */
 
-import type { RightOfWay } from '../../../protocol/cluster/right-of-way.ts';
+import type { RightOfWay } from '../../../protocol/district/log/right-of-way.ts';
 import type { Intersection, Stage } from '../../../protocol/district/district.ts';
 import { computeExitAmberMs } from '../../../protocol/district/flash-displays.ts';
 import { greenGroupsOf, nodesOf } from '../../../protocol/district/queries.ts';

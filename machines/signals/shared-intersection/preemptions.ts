@@ -9,7 +9,7 @@
  */
 import type { FactOf } from '../../../protocol/cluster/event.ts';
 import type { Preemption, State } from '../../../protocol/cluster/log-commands.ts';
-import type { Interval } from '../../../protocol/cluster/right-of-way.ts';
+import type { Interval } from '../../../protocol/district/log/right-of-way.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { lookUp } from '../../collections/immutable-map.ts';
 import {

@@ -12,7 +12,7 @@ import type { FactOf, InboundMessageOf } from '../../../protocol/cluster/event.t
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../../protocol/district/queries.ts';
-import type { Timing } from '../../../protocol/district/timing.ts';
+import type { Timing } from '../../../protocol/cluster/timing.ts';
 import { lookUp, sortedKeys, withoutKey } from '../../collections/immutable-map.ts';
 import { rightOf } from '../../district/commands/right-of-way.ts';
 import {

@@ -27,7 +27,7 @@ import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
-import { maxDriftMs, type Timing } from '../../../protocol/district/timing.ts';
+import { maxDriftMs, type Timing } from '../../../protocol/cluster/timing.ts';
 import { lookUp, withoutKey } from '../../collections/immutable-map.ts';
 import { findChangeover } from '../../district/commands/changeovers.ts';
 import { findFlashOrder } from '../../district/commands/flash-intervals.ts';

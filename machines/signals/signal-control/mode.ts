@@ -14,8 +14,8 @@
 
 import { and, assign, enqueueActions, initialTransition, not, setup, transition } from 'xstate';
 import type { Emitted, FactOf } from '../../../protocol/cluster/event.ts';
-import type { ModeReason, ModeReport } from '../../../protocol/control-mode.ts';
-import { INITIAL_REPORT } from '../../../protocol/control-mode.ts';
+import type { ModeReason, ModeReport } from '../../../protocol/district/status/control-mode.ts';
+import { INITIAL_REPORT } from '../../../protocol/district/status/control-mode.ts';
 import type { Conditions } from './mode-conditions.ts';
 
 export type Events = FactOf<'phases.assessed'>;

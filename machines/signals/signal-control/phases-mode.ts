@@ -1,7 +1,7 @@
 /** Keeps the control mode in the context of the `phases` machine up to date, and reports changes. */
 
 import type { Emitted } from '../../../protocol/cluster/event.ts';
-import { INITIAL_REPORT } from '../../../protocol/control-mode.ts';
+import { INITIAL_REPORT } from '../../../protocol/district/status/control-mode.ts';
 import { isSameReport, type ModeDecision, selectMode } from './mode.ts';
 import { areSameConditions, assessConditions } from './mode-conditions.ts';
 import { activePlanOf, type Context } from './phases-context.ts';

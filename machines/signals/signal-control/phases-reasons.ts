@@ -1,8 +1,8 @@
 /** Reads from the context of the `phases` machine why its greens go on and why they ended. */
 import { isGreen, type Lamps } from '../../../protocol/cabinet/lamp.ts';
-import { orderedLamps } from '../../../protocol/cluster/operator-orders.ts';
+import { orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
 import { greenGroupsOf, isShared } from '../../../protocol/district/queries.ts';
-import type { Hold, Termination } from '../../../protocol/green-reasons.ts';
+import type { Hold, Termination } from '../../../protocol/district/status/green-reasons.ts';
 import { forceOff } from '../intersection-model/green-reasons.ts';
 import { openGreenOf } from '../intersection-model/green-times.ts';
 import type { Green } from '../intersection-model/stage-sequence.ts';

@@ -1,6 +1,6 @@
 /** Input and result types shared by the signal forecast modules. */
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
-import type { Timing } from '../../../protocol/district/timing.ts';
+import type { Timing } from '../../../protocol/cluster/timing.ts';
 import type { Green } from '../intersection-model/stage-sequence.ts';
 import type { ControllerState } from '../signal-control/stages/splits.ts';
 

@@ -12,7 +12,7 @@ import {
 import { CHECK_TIMER_ID } from '../../../machines/cluster/membership/monitor-assignment.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
-import { lan } from '../../../protocol/district/timing.ts';
+import { lan } from '../../../protocol/cluster/timing.ts';
 import type { Disk } from '../disk-model.ts';
 import { recover } from '../disk-model.ts';
 import type { Bounds } from '../fault-budget.ts';

@@ -17,7 +17,7 @@ import {
 import { valueAt } from '../../../machines/collections/immutable-map.ts';
 import type { BusEvent, Emitted } from '../../../protocol/cluster/event.ts';
 import type { Command, State, Voter } from '../../../protocol/cluster/log-commands.ts';
-import { lan } from '../../../protocol/district/timing.ts';
+import { lan } from '../../../protocol/cluster/timing.ts';
 import type { Bounds } from '../fault-budget.ts';
 import type { Model, StateSpaceSize } from '../model.ts';
 import { type Environment, type NodeView, storeOf, type Transition } from '../node-model.ts';

@@ -17,7 +17,7 @@ import {
 } from '../../../machines/cluster/membership/genesis-ballot.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Ballot } from '../../../protocol/cluster/membership-messages.ts';
-import { lan } from '../../../protocol/district/timing.ts';
+import { lan } from '../../../protocol/cluster/timing.ts';
 import { recover } from '../disk-model.ts';
 import type { Bounds } from '../fault-budget.ts';
 import type { Model, StateSpaceSize } from '../model.ts';

@@ -10,7 +10,7 @@ import { replayLog } from '../../../machines/cluster/consensus/stored-log.ts';
 import { type Context as Merge, mergeMachine } from '../../../machines/district/merge/merge.ts';
 import type { BusEvent, Emitted } from '../../../protocol/cluster/event.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
-import { lan } from '../../../protocol/district/timing.ts';
+import { lan } from '../../../protocol/cluster/timing.ts';
 import { recover } from '../disk-model.ts';
 import type { Model } from '../model.ts';
 import { type NodeSetup, type NodeView, storeOf, type Transition } from '../node-model.ts';

@@ -9,8 +9,8 @@ import {
   stepVerifier,
   VERIFIED_MACHINES,
   type Verifier,
-} from '../../../actors/command-verification/command-verifier.ts';
-import { hasUnverifiedOrder } from '../../../actors/command-verification/unverified-orders.ts';
+} from '../../../actors/district/command-verification/command-verifier.ts';
+import { hasUnverifiedOrder } from '../../../actors/district/command-verification/unverified-orders.ts';
 import { descriptionMachine } from '../../../machines/district/description/description.ts';
 import { recoverDescription } from '../../../machines/district/description/description-choice.ts';
 import {
@@ -25,10 +25,10 @@ import {
 } from '../../../machines/district/description/startup-status.ts';
 import { type Context as Orders, ordersMachine } from '../../../machines/district/orders/orders.ts';
 import type { BusEvent, Emitted } from '../../../protocol/cluster/event.ts';
-import type { Order } from '../../../protocol/cluster/operator-orders.ts';
+import type { Order } from '../../../protocol/district/log/operator-orders.ts';
 import type { Snapshot } from '../../../protocol/cluster/stored-log.ts';
 import { digestOf } from '../../../protocol/digest.ts';
-import { mayHaveLostOrder } from '../../../protocol/startup-status.ts';
+import { mayHaveLostOrder } from '../../../protocol/district/status/startup-status.ts';
 import { noLog } from '../abstract-log.ts';
 import { type Disk, recover } from '../disk-model.ts';
 import type { Model } from '../model.ts';

@@ -1,7 +1,7 @@
 /** The result of retiming a Synchro file as plain data: what `--json` prints, and the tables show. */
 
 import { readUnits } from '../../../formats/synchro/utdf/streets.ts';
-import { FOOT_M } from '../../../protocol/length.ts';
+import { FOOT_M } from '../../../protocol/district/length.ts';
 import { computeMean } from '../../comparison/statistics.ts';
 import { levelOfServiceOf } from '../../report/comparison.ts';
 import { sumVolumes, wholeVolumeOf } from '../analysis/lane-groups.ts';

@@ -1,6 +1,6 @@
 /** Tests that the journal records the id, cause and payload of each message. */
 import { expect, test } from 'vitest';
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import { TestDistrict } from '../test-district.ts';
 
 type SentLine = Extract<JournalLine, { kind: 'said' }>;

@@ -6,7 +6,7 @@ import type { StatelyInspectionEvent } from '@statelyai/inspect';
 import {
   InspectorFeed,
   type InspectorOutput,
-} from '../../../actors/observability/inspector-feed.ts';
+} from '../../../actors/district/observability/inspector-feed.ts';
 import { TestDistrict, type TestNode, type TestNodeOptions } from '../test-district.ts';
 
 /** An inspection message in the format of `@statelyai/inspect`. */

@@ -13,7 +13,7 @@ import {
   type InspectionEvent,
   setup,
 } from 'xstate';
-import { InspectorFeed } from '../../../actors/observability/inspector-feed.ts';
+import { InspectorFeed } from '../../../actors/district/observability/inspector-feed.ts';
 import { nodeMachine, nodeMachines } from '../../../machines/node.ts';
 import {
   InspectedDistrict,

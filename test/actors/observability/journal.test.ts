@@ -5,7 +5,7 @@
 import { Compile } from 'typebox/compile';
 import { expect, test } from 'vitest';
 import { Trace } from '../../../actors/bus/causality.ts';
-import { createJournal } from '../../../actors/observability/journal.ts';
+import { createJournal } from '../../../actors/district/observability/journal.ts';
 import type { Pairs } from '../../../machines/collections/immutable-map.ts';
 import type { Fact } from '../../../protocol/cluster/event.ts';
 import { facts } from '../../../protocol/cluster/local-events.ts';
@@ -13,7 +13,7 @@ import {
   type JournalLine,
   journalSchema,
   UNJOURNALED_FACTS,
-} from '../../../protocol/journal/journal.ts';
+} from '../../../protocol/district/journal/journal.ts';
 import { TestDistrict } from '../test-district.ts';
 
 const line = Compile(journalSchema);

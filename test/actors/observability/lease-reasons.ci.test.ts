@@ -2,7 +2,7 @@
 import { beforeAll, expect, test } from 'vitest';
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import { createSharedDistrict } from '../../../simulation/district/shared-district.ts';
 import { createSimulation } from '../../../simulation/district/simulation.ts';
 import { History } from '../../../visualizer/model/history.ts';

@@ -4,9 +4,9 @@ import {
   FEED_MACHINES,
   type FeedRecord,
   LiveFeed,
-} from '../../../actors/observability/live-feed.ts';
-import { PRINCIPAL_MACHINES } from '../../../actors/observability/principal-machines.ts';
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+} from '../../../actors/district/observability/live-feed.ts';
+import { PRINCIPAL_MACHINES } from '../../../actors/district/observability/principal-machines.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import { TestDistrict } from '../test-district.ts';
 import type { InspectorMessage } from './inspected-district.ts';
 

@@ -10,7 +10,7 @@ import { decode, type Sender } from '../../../protocol/cluster/codec.ts';
 import type { BusEvent, Emitted, InboundMessage } from '../../../protocol/cluster/event.ts';
 import type { MessageAuthenticator } from '../../../protocol/cluster/message-authentication.ts';
 import type { Message } from '../../../protocol/cluster/messages.ts';
-import { discoveryDefault, lan } from '../../../protocol/district/timing.ts';
+import { discoveryDefault, lan } from '../../../protocol/cluster/timing.ts';
 import { VirtualClock } from '../../../simulation/district/virtual-clock.ts';
 import { MemoryNetwork } from '../../../transport/simulated/memory.ts';
 import type { Port } from '../../../transport/transport.ts';

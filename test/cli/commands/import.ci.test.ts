@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
 import { type ImportArguments, importCommand, runImport } from '../../../cli/commands/import.ts';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
-import { readDistrict } from '../../../runtime/files/district-file.ts';
+import { readDistrict } from '../../../runtime/district/files/district-file.ts';
 import {
   hasScenarios,
   type Scenario,

@@ -8,8 +8,8 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { runImport } from '../../../cli/commands/import.ts';
 import { runSplit } from '../../../cli/commands/split.ts';
-import { readCity } from '../../../runtime/files/city-file.ts';
-import { readDistrict } from '../../../runtime/files/district-file.ts';
+import { readCity } from '../../../runtime/district/files/city-file.ts';
+import { readDistrict } from '../../../runtime/district/files/district-file.ts';
 import { resolvePackagePath } from '../../../runtime/files/installation.ts';
 import { removeFolder } from '../../remove-folder.ts';
 

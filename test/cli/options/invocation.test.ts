@@ -6,7 +6,7 @@ import { cabinetSocket, createSocketDirectory } from '../../../cabinet/host/addr
 import { readInvocation } from '../../../cli/options/invocation.ts';
 import { createFlashCommand } from '../../../protocol/cabinet/fallback-notice.ts';
 import { formatCommand } from '../../../protocol/suggested-command.ts';
-import { readDistrict, shippedDistrict } from '../../../runtime/files/district-file.ts';
+import { readDistrict, shippedDistrict } from '../../../runtime/district/files/district-file.ts';
 
 test('a suggested command repeats the credentials and the certificates for a NATS server', () => {
   const options = {

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { formatOrderCommit } from '../../../cli/output/order-text.ts';
 import { formatCallCommit } from '../../../cli/output/preemption-text.ts';
-import { readDistrict, shippedDistrict } from '../../../runtime/files/district-file.ts';
+import { readDistrict, shippedDistrict } from '../../../runtime/district/files/district-file.ts';
 
 const commit = { intersection: 'x1', index: 7, commitMs: 12 };
 

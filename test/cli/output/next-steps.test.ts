@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { formatDesign } from '../../../cli/output/design-text.ts';
 import { formatInitialisation } from '../../../cli/output/holder-text.ts';
-import { createAdHocDistrict } from '../../../runtime/ad-hoc/district.ts';
-import { initialiseKeys } from '../../../runtime/keys/administration/administration.ts';
+import { createAdHocDistrict } from '../../../runtime/district/ad-hoc/district.ts';
+import { initialiseKeys } from '../../../runtime/district/keys/administration/administration.ts';
 import { design } from '../../formats/intersection-design/sites.ts';
 
 test('greenwave new quotes the file that it has written', () => {

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { createQuietFilter } from '../../../cli/output/quiet-filter.ts';
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import { createSimulation } from '../../../simulation/district/simulation.ts';
 import { leaderOf } from '../../../simulation/scenarios/workload.ts';
 

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { formatTimingWarnings } from '../../../cli/output/timing-warning-text.ts';
 import { CONTROLS } from '../../../protocol/district/district.ts';
-import { parseTimetable } from '../../../runtime/operator/timetable-rows.ts';
+import { parseTimetable } from '../../../runtime/district/operator/timetable-rows.ts';
 import { createFreePlan, createTown } from '../../simulation/time-base/town.ts';
 
 const town = createTown({ count: 4, timeZone: 'UTC', hours: { from: '07:00', to: '09:00' } });

@@ -1,7 +1,7 @@
 /** What `greenwave status` says about the local time. */
 import { expect, test } from 'vitest';
 import { formatTimeBases } from '../../../cli/output/time-base-text.ts';
-import type { NodeStatus } from '../../../runtime/operator/district-status.ts';
+import type { NodeStatus } from '../../../runtime/district/operator/district-status.ts';
 
 const localMs = Date.parse('2027-01-14T07:30:15.400Z');
 const zoneMs = -7 * 3_600_000;

@@ -2,8 +2,8 @@
 
 import { expect, test } from 'vitest';
 import { formatTimesToGreen } from '../../../cli/output/times-to-green.ts';
-import type { GroupForecast } from '../../../protocol/signal-forecast.ts';
-import { advanceForecast } from '../../../runtime/operator/district-status.ts';
+import type { GroupForecast } from '../../../protocol/district/status/signal-forecast.ts';
+import { advanceForecast } from '../../../runtime/district/operator/district-status.ts';
 
 const likely = (earliestMs: number, latestMs: number, likelyMs: number) => ({
   earliestMs,

@@ -5,7 +5,7 @@
 import type { ChildProcess } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { FaultController } from '../../../cli/up/fault-controller.ts';
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import type { InjectedFaults } from '../../../runtime/fault-injection.ts';
 
 const nodes = ['n1', 'n2', 'n3'];

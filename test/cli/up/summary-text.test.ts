@@ -8,8 +8,8 @@ import { FaultController } from '../../../cli/up/fault-controller.ts';
 import { RunHistory } from '../../../cli/up/run-history.ts';
 import { formatSummary } from '../../../cli/up/summary-text.ts';
 import { formatSummaryLine, TerminalState } from '../../../cli/up/terminal-state.ts';
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
-import { readDistrict, shippedDistrict } from '../../../runtime/files/district-file.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
+import { readDistrict, shippedDistrict } from '../../../runtime/district/files/district-file.ts';
 import { faultNotes } from '../../../simulation/district/fault-notes.ts';
 
 const district = readDistrict(shippedDistrict);

@@ -10,7 +10,7 @@ import { subjectsOf, toSubjectToken } from '../../../gateways/city/subjects.ts';
 import {
   createKeys,
   createLimitedKey,
-} from '../../../runtime/keys/administration/shared-key-creation.ts';
+} from '../../../runtime/district/keys/administration/shared-key-creation.ts';
 import { crossroads } from '../crossroads.ts';
 import { type RunningDistrict, startDistrict } from '../district.ts';
 import { discoveryPort, type Process, Sandbox } from '../processes.ts';

@@ -8,7 +8,7 @@ import { createServer } from 'node:net';
 import { join, sep } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, expect, test } from 'vitest';
-import { createKeys } from '../../../runtime/keys/administration/shared-key-creation.ts';
+import { createKeys } from '../../../runtime/district/keys/administration/shared-key-creation.ts';
 import { acceptAllTimes } from '../../cabinet/accepted-times.ts';
 import { ROOT } from '../../source-text.ts';
 import { crossroads } from '../crossroads.ts';

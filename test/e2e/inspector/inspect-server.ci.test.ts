@@ -7,7 +7,7 @@ import { createWebSocketInspector } from '@statelyai/inspect';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import type WebSocket from 'ws';
 import { createActor, createMachine } from 'xstate';
-import { NODE_HEADER } from '../../../runtime/inspector-client.ts';
+import { NODE_HEADER } from '../../../runtime/district/inspector-client.ts';
 import { type InspectorEvent, InspectorServer } from '../../../visualizer/inspector/server.ts';
 import {
   openSocket,

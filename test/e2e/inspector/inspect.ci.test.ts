@@ -11,7 +11,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { WebSocketServer } from 'ws';
 import { type AnyMachineSnapshot, createMachine } from 'xstate';
 import { nodeMachine, nodeMachines } from '../../../machines/node.ts';
-import { INSPECTOR_HEADER } from '../../../runtime/inspector-client.ts';
+import { INSPECTOR_HEADER } from '../../../runtime/district/inspector-client.ts';
 import { crossroads, relaxedCrossroads } from '../crossroads.ts';
 import { startDistrict } from '../district.ts';
 import { beatsOf, expectBeats } from '../heartbeats.ts';

@@ -10,7 +10,7 @@ import { formatRecord } from '../../../formats/event-log/recording/records.ts';
 import { CSV_HEADER, formatEventsCsv } from '../../../formats/event-log/writing/csv-text.ts';
 import { writeEconolite } from '../../../gateways/event-recorder/econolite-files.ts';
 import { openCabinetLog } from '../../../gateways/event-recorder/read-cabinet-log.ts';
-import { readDistrict } from '../../../runtime/files/district-file.ts';
+import { readDistrict } from '../../../runtime/district/files/district-file.ts';
 import { removeFolder } from '../../remove-folder.ts';
 import { ROOT } from '../../source-text.ts';
 

@@ -9,7 +9,7 @@ import { formatRecord } from '../../../formats/event-log/recording/records.ts';
 import { buildNextChunk } from '../../../gateways/city/gateway/log-forwarder.ts';
 import { CHUNK_ROWS_MAX, type LogChunk, messageChecks } from '../../../gateways/city/messages.ts';
 import { openCabinetLog } from '../../../gateways/event-recorder/read-cabinet-log.ts';
-import { readDistrict } from '../../../runtime/files/district-file.ts';
+import { readDistrict } from '../../../runtime/district/files/district-file.ts';
 import { removeFolder } from '../../remove-folder.ts';
 import { ROOT } from '../../source-text.ts';
 

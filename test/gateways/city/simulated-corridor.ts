@@ -11,7 +11,7 @@ import type { Replica } from '../../../machines/cluster/consensus/replica-state.
 import type { LampObservation } from '../../../protocol/cabinet/lamp-safety-checker.ts';
 import type { Border, Intersection, Link } from '../../../protocol/district/district.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
-import { discoveryDefault, lan, type Timing } from '../../../protocol/district/timing.ts';
+import { discoveryDefault, lan, type Timing } from '../../../protocol/cluster/timing.ts';
 import { createCrossroads } from '../../../simulation/district/generated-district.ts';
 import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';
 import type {

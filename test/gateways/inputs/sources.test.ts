@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { hostClock } from '../../../cabinet/host/host-clock.ts';
+import { hostClock } from '../../../platform/host-clock.ts';
 import { openFileSource } from '../../../gateways/inputs/sources/file-source.ts';
 import { ModbusPoller } from '../../../gateways/inputs/sources/modbus-source.ts';
 import type { FileAddress, ModbusAddress } from '../../../gateways/inputs/wiring/wiring.ts';

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { readWiring } from '../../../gateways/inputs/wiring/read-wiring.ts';
-import { readDistrict, shippedDistrict } from '../../../runtime/files/district-file.ts';
+import { readDistrict, shippedDistrict } from '../../../runtime/district/files/district-file.ts';
 import { ROOT } from '../../source-text.ts';
 import { readTable } from './fixtures.ts';
 

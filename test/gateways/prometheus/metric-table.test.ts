@@ -7,7 +7,7 @@ import type { HostReading } from '../../../gateways/prometheus/host-reader.ts';
 import { metricTable } from '../../../gateways/prometheus/metric-table.ts';
 import { alarmTable } from '../../../protocol/alarm-table.ts';
 import type { NodeStatus, ProcessMetrics } from '../../../protocol/host-status.ts';
-import { readDistrict, shippedDistrict } from '../../../runtime/files/district-file.ts';
+import { readDistrict, shippedDistrict } from '../../../runtime/district/files/district-file.ts';
 import { ROOT } from '../../source-text.ts';
 import { promtool, runPromtool } from './prometheus-tools.ts';
 

@@ -6,7 +6,7 @@
 import { describe, expect, it } from 'vitest';
 import { CONTROLS, type Control } from '../../../protocol/district/district.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
-import { readDistrict, shippedDistrict } from '../../../runtime/files/district-file.ts';
+import { readDistrict, shippedDistrict } from '../../../runtime/district/files/district-file.ts';
 import { createSharedDistrict } from '../../../simulation/district/shared-district.ts';
 import { timed } from '../../machines/signals/shared-intersection/timed-intersection.ts';
 import { drawRingLayout } from '../../machines/signals/signal-control/random-rings.ts';

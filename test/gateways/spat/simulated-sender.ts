@@ -1,6 +1,6 @@
 /** Runs the sender's logic for one intersection in virtual time, and judges its messages. */
-import { createForecastCache } from '../../../actors/observability/forecast-cache.ts';
-import type { StateOf } from '../../../actors/observability/node-forecast.ts';
+import { createForecastCache } from '../../../actors/district/observability/forecast-cache.ts';
+import type { StateOf } from '../../../actors/district/observability/node-forecast.ts';
 import { applyLamps, type ShownStates } from '../../../gateways/spat/shown-lamps.ts';
 import { SpatBuilder } from '../../../gateways/spat/spat-builder.ts';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';

@@ -1,6 +1,6 @@
 /** Merges the calls that the nodes report into one list for operators. */
 import { expect, test } from 'vitest';
-import { type CallStatus, formatCall, listCalls } from '../../../protocol/cluster/calls.ts';
+import { type CallStatus, formatCall, listCalls } from '../../../protocol/district/log/calls.ts';
 
 const stop = { id: 'x2/EW', intersection: 'x2', group: 'EW' };
 const call: CallStatus = { kind: 'preemption', ...stop };

@@ -9,7 +9,7 @@ import {
   listTimingChanges,
   RIGHT_OF_WAY_KEYS,
 } from '../../../protocol/cluster/timing-change.ts';
-import { lan, type Timing } from '../../../protocol/district/timing.ts';
+import { lan, type Timing } from '../../../protocol/cluster/timing.ts';
 
 const problemsOf = (to: Partial<Timing>, from: Partial<Timing> = {}) =>
   checkTimingChange({ ...lan(), ...from }, { ...lan(), ...to }).map(

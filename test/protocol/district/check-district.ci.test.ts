@@ -13,7 +13,7 @@ import {
   type Intersection,
 } from '../../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../../protocol/district/queries.ts';
-import { discoveryDefault, lan } from '../../../protocol/district/timing.ts';
+import { discoveryDefault, lan } from '../../../protocol/cluster/timing.ts';
 import { seeded } from '../../transport/seeded-random.ts';
 import { example, mutated } from '../fuzz-values.ts';
 

@@ -7,7 +7,7 @@ import { importSumo } from '../../../formats/sumo/import/import-sumo.ts';
 import { importSynchro } from '../../../formats/synchro/import/import-synchro.ts';
 import { findConflictWarnings } from '../../../protocol/district/conflict-warnings.ts';
 import type { NumberedIntersection } from '../../../protocol/district/district.ts';
-import { readDistrict, shippedDistrict } from '../../../runtime/files/district-file.ts';
+import { readDistrict, shippedDistrict } from '../../../runtime/district/files/district-file.ts';
 import { externalData } from '../../external-data.ts';
 import {
   hasScenarios,

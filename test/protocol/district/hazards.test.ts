@@ -5,7 +5,7 @@ import { digestOf } from '../../../protocol/digest.ts';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
 import type { Intersection, NumberedIntersection } from '../../../protocol/district/district.ts';
 import { findHazards, findRefusedHazards } from '../../../protocol/district/hazards.ts';
-import { readDistrict } from '../../../runtime/files/district-file.ts';
+import { readDistrict } from '../../../runtime/district/files/district-file.ts';
 import { ROOT } from '../../source-text.ts';
 
 type Edit = Partial<NumberedIntersection>;

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { Group, Intersection } from '../../../protocol/district/district.ts';
 import { findTimingWarnings } from '../../../protocol/district/timing-warnings.ts';
-import { readDistrict } from '../../../runtime/files/district-file.ts';
+import { readDistrict } from '../../../runtime/district/files/district-file.ts';
 import { ROOT } from '../../source-text.ts';
 
 const example = readDistrict(join(ROOT, 'examples/project/district.json'))

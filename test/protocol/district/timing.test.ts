@@ -11,7 +11,7 @@ import {
   lan,
   loopback,
   type Timing,
-} from '../../../protocol/district/timing.ts';
+} from '../../../protocol/cluster/timing.ts';
 
 const contract = (rest: Partial<Timing> = {}) => ({
   timing: { ...lan(), ...rest },

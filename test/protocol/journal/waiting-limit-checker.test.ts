@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
 import type { Fact } from '../../../protocol/cluster/event.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
-import { createWaitingLimitChecker } from '../../../protocol/journal/waiting-limit-checker.ts';
+import { createWaitingLimitChecker } from '../../../protocol/district/journal/waiting-limit-checker.ts';
 import { junction } from '../district/junction.ts';
 
 const stage = (mode: string): Fact => ({ type: 'phases.changed', stage: 'A', mode, greenS: 5 });

@@ -3,13 +3,13 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { AD_HOC_IDS } from '../../../runtime/ad-hoc/district.ts';
+import { AD_HOC_IDS } from '../../../runtime/district/ad-hoc/district.ts';
 import {
   claimId,
   type IdClaim,
   removeFolder,
   type Surroundings,
-} from '../../../runtime/ad-hoc/id-claim.ts';
+} from '../../../runtime/district/ad-hoc/id-claim.ts';
 import { openLevelStore } from '../../../runtime/store/store-opening.ts';
 
 let folder = '';

@@ -13,7 +13,7 @@ import {
   JSON_LIMITS,
 } from '../../../protocol/district/file-limits.ts';
 import { tryParseJson } from '../../../protocol/json.ts';
-import { parseFile } from '../../../runtime/files/district-file.ts';
+import { parseFile } from '../../../runtime/district/files/district-file.ts';
 import { readInputFile } from '../../../runtime/files/file-content.ts';
 import { outlineJson } from '../../../runtime/files/json-outline.ts';
 import { parseBytes } from '../../../runtime/files/json-text.ts';

@@ -5,8 +5,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parseBytes } from '../../../runtime/files/json-text.ts';
-import { readStartUpDistrict } from '../../../runtime/files/start-up-district.ts';
-import { isStoredByNode } from '../../../runtime/lamp-driver/stored-description.ts';
+import { readStartUpDistrict } from '../../../runtime/district/files/start-up-district.ts';
+import { isStoredByNode } from '../../../runtime/district/lamp-driver/stored-description.ts';
 import { createTempFolder } from '../../../tools/bench/processes/scratch.ts';
 import { releasedFile } from '../../released/releases.ts';
 

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { Compile } from 'typebox/compile';
 import { expect, test } from 'vitest';
-import { buildSchemaFiles } from '../../../runtime/files/schema-files.ts';
+import { buildSchemaFiles } from '../../../runtime/district/files/schema-files.ts';
 
 const published = (name: string) =>
   readFileSync(new URL(`../../../protocol/schema/${name}`, import.meta.url), 'utf8');

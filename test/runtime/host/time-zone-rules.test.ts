@@ -1,8 +1,8 @@
 /** Tests the comparison of the time zone rules of Node.js with those of the host. */
 import { existsSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
-import { readHostRules, watchTimeZoneRules } from '../../../runtime/host/time-zone-rules.ts';
-import { parseZoneinfo, type ZoneRules } from '../../../runtime/host/zoneinfo.ts';
+import { readHostRules, watchTimeZoneRules } from '../../../runtime/district/host/time-zone-rules.ts';
+import { parseZoneinfo, type ZoneRules } from '../../../runtime/district/host/zoneinfo.ts';
 import { VirtualClock } from '../../../simulation/district/virtual-clock.ts';
 
 /** Builds a TZif file without transitions, in which the footer gives all offsets. */

@@ -5,22 +5,22 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { parseFutureTime, parsePastTime } from '../../../cli/options/key-options.ts';
 import { formatListing, formatRevocation } from '../../../cli/output/holder-text.ts';
-import { createAdHocDistrict } from '../../../runtime/ad-hoc/district.ts';
+import { createAdHocDistrict } from '../../../runtime/district/ad-hoc/district.ts';
 import {
   addHolders,
   initialiseKeys,
   listHolders,
   loadHolderKeyring,
   revokeHolder,
-} from '../../../runtime/keys/administration/administration.ts';
+} from '../../../runtime/district/keys/administration/administration.ts';
 import {
   computeConfirmation,
   type KeyReport,
-} from '../../../runtime/keys/administration/confirmation.ts';
-import { labelOf, resolveHolder } from '../../../runtime/keys/administration/holder-names.ts';
-import { reviewAnnouncements } from '../../../runtime/keys/administration/key-announcements.ts';
-import type { GrantRequest } from '../../../runtime/keys/administration/key-issuing.ts';
-import { assertDecided, planRevocation } from '../../../runtime/keys/administration/revocation.ts';
+} from '../../../runtime/district/keys/administration/confirmation.ts';
+import { labelOf, resolveHolder } from '../../../runtime/district/keys/administration/holder-names.ts';
+import { reviewAnnouncements } from '../../../runtime/district/keys/administration/key-announcements.ts';
+import type { GrantRequest } from '../../../runtime/district/keys/administration/key-issuing.ts';
+import { assertDecided, planRevocation } from '../../../runtime/district/keys/administration/revocation.ts';
 import { newKeyPair } from '../../../runtime/keys/holders/key-pair.ts';
 import { recordFolder } from '../../../runtime/keys/registry-file.ts';
 

@@ -15,11 +15,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { formatLocalCommand } from '../../../runtime/io/local-command.ts';
-import { createKeys } from '../../../runtime/keys/administration/shared-key-creation.ts';
+import { createKeys } from '../../../runtime/district/keys/administration/shared-key-creation.ts';
 import {
   repairKeys,
   rotateKeys,
-} from '../../../runtime/keys/administration/shared-key-rotation.ts';
+} from '../../../runtime/district/keys/administration/shared-key-rotation.ts';
 import { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
 import { readKeyFile } from '../../../runtime/keys/key-file.ts';
 import { assertOperator, loadKeyring, watchKeyFile } from '../../../runtime/keys/keyring.ts';

@@ -6,11 +6,11 @@ import { afterAll, expect, test } from 'vitest';
 import {
   createKeys,
   createLimitedKey,
-} from '../../../runtime/keys/administration/shared-key-creation.ts';
+} from '../../../runtime/district/keys/administration/shared-key-creation.ts';
 import {
   repairKeys,
   rotateKeys,
-} from '../../../runtime/keys/administration/shared-key-rotation.ts';
+} from '../../../runtime/district/keys/administration/shared-key-rotation.ts';
 import { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
 import { readKeyFile } from '../../../runtime/keys/key-file.ts';
 import { assertOperator, assertUnlimited } from '../../../runtime/keys/keyring.ts';

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { isListening } from '../../../cabinet/host/address.ts';
-import { connectLocal } from '../../../cabinet/host/local-socket.ts';
-import { serveFeed } from '../../../runtime/live-feed/feed-server.ts';
+import { connectLocal } from '../../../platform/local-socket.ts';
+import { serveFeed } from '../../../runtime/district/live-feed/feed-server.ts';
 
 const WAIT = { timeout: 20_000 };
 

@@ -2,13 +2,13 @@
 import { createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import { cabinetSocket, createSocketDirectory } from '../../../cabinet/host/address.ts';
-import { readProcessMetrics } from '../../../cabinet/host/process-metrics.ts';
+import { readProcessMetrics } from '../../../platform/process-metrics.ts';
 import {
   type LineFromDriver,
   serialiseLampLine,
 } from '../../../protocol/cabinet/lamp-driver-lines.ts';
-import { setCabinetInputs } from '../../../runtime/operator/cabinet-input.ts';
-import { runCommand } from '../../../runtime/operator/command-runner.ts';
+import { setCabinetInputs } from '../../../runtime/district/operator/cabinet-input.ts';
+import { runCommand } from '../../../runtime/district/operator/command-runner.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
 
 test('a driver that disconnects while the caller waits for green is reported immediately', async () => {

@@ -1,7 +1,7 @@
 /** Tests that a call at a shared intersection is served only by the green of its own signal group. */
 import { expect, test } from 'vitest';
-import { trackCalls } from '../../../runtime/operator/preemption-tracking.ts';
-import { requestPriority } from '../../../runtime/operator/transit-priority.ts';
+import { trackCalls } from '../../../runtime/district/operator/preemption-tracking.ts';
+import { requestPriority } from '../../../runtime/district/operator/transit-priority.ts';
 import { createLampDistrict } from '../../../tools/bench/lamp-district.ts';
 
 const { intersections } = createLampDistrict({ name: 'd', port: 1, shared: 1, singleNode: 0 });

@@ -5,12 +5,12 @@
 import { createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { toEndpoint } from '../../../cabinet/host/local-socket.ts';
+import { toEndpoint } from '../../../platform/local-socket.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
-import { discoveryDefault } from '../../../protocol/district/timing.ts';
-import { readDistrict } from '../../../runtime/files/district-file.ts';
+import { discoveryDefault } from '../../../protocol/cluster/timing.ts';
+import { readDistrict } from '../../../runtime/district/files/district-file.ts';
 import { latchFolder } from '../../../runtime/files/state-folder.ts';
-import { clearLatch } from '../../../runtime/operator/clear-latch.ts';
+import { clearLatch } from '../../../runtime/district/operator/clear-latch.ts';
 import { quickDistrictFile, temporaryFolder } from '../../cabinet/quick-district.ts';
 
 /** Starts a fake lamp driver that passes each connection to a callback. */

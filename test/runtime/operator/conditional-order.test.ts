@@ -2,11 +2,11 @@
 import { expect, test } from 'vitest';
 import { apply } from '../../../machines/district/replicated-state/apply-command.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
-import { commitOrder } from '../../../runtime/operator/conditional-order.ts';
-import type { DistrictClient } from '../../../runtime/operator/district-client.ts';
-import { DistrictReports } from '../../../runtime/operator/district-reports.ts';
-import { DistrictSession } from '../../../runtime/operator/district-session.ts';
-import { rejectionError } from '../../../runtime/operator/observer.ts';
+import { commitOrder } from '../../../runtime/district/operator/conditional-order.ts';
+import type { DistrictClient } from '../../../runtime/district/operator/district-client.ts';
+import { DistrictReports } from '../../../runtime/district/operator/district-reports.ts';
+import { DistrictSession } from '../../../runtime/district/operator/district-session.ts';
+import { rejectionError } from '../../../runtime/district/operator/observer.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
 
 test.each([

@@ -1,6 +1,6 @@
 /** Tests the list of rejected messages that is shown to an operator when no district is found. */
 import { expect, test } from 'vitest';
-import { RejectionReasons } from '../../../runtime/operator/district-reports.ts';
+import { RejectionReasons } from '../../../runtime/district/operator/district-reports.ts';
 
 const refused = (code: string, reason: string) =>
   ({ type: 'wire.refused', code, reason, peer: '10.0.0.1' }) as const;

@@ -1,6 +1,6 @@
 /** Tests the signal with which an observer, such as that of a gateway, ends its waits. */
 import { expect, test } from 'vitest';
-import { FailureSignal } from '../../../runtime/operator/failure-signal.ts';
+import { FailureSignal } from '../../../runtime/district/operator/failure-signal.ts';
 import { collectGarbage } from '../../collect-garbage.ts';
 
 test('the first failure ends current and later waits', async () => {

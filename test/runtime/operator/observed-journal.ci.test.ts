@@ -1,10 +1,10 @@
 /** Tests that an observer's journal shows the running nodes, the leader and the committed log. */
 import { Compile } from 'typebox/compile';
 import { expect, test } from 'vitest';
-import { formatAlarm, mergeAlarms } from '../../../protocol/alarm-rows.ts';
-import { type JournalLine, journalSchema } from '../../../protocol/journal/journal.ts';
-import { ObservedJournal } from '../../../runtime/operator/observed-journal.ts';
-import { WATCH_SURVEY } from '../../../runtime/operator/watch-district.ts';
+import { formatAlarm, mergeAlarms } from '../../../protocol/district/status/alarm-rows.ts';
+import { type JournalLine, journalSchema } from '../../../protocol/district/journal/journal.ts';
+import { ObservedJournal } from '../../../runtime/district/operator/observed-journal.ts';
+import { WATCH_SURVEY } from '../../../runtime/district/operator/watch-district.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import { leaderOf, roleOf } from '../../../visualizer/model/district-view.ts';
 import { History } from '../../../visualizer/model/history.ts';

@@ -1,6 +1,6 @@
 /** The order and the wording of the obstacles that commands and `status` name. */
 import { expect, test } from 'vitest';
-import { findObstacles, type Report } from '../../../runtime/operator/obstacles.ts';
+import { findObstacles, type Report } from '../../../runtime/district/operator/obstacles.ts';
 
 const site = { id: 's1', nodes: ['a', 'b'], hasFallbackCycle: false };
 

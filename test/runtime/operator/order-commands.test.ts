@@ -4,7 +4,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
-import type { Order } from '../../../protocol/cluster/operator-orders.ts';
+import type { Order } from '../../../protocol/district/log/operator-orders.ts';
 import type { Group } from '../../../protocol/district/district.ts';
 import {
   buildOrderCommand,
@@ -12,7 +12,7 @@ import {
   findEndedOrders,
   isApplied,
   type OrderSpec,
-} from '../../../runtime/operator/order-commands.ts';
+} from '../../../runtime/district/operator/order-commands.ts';
 import { crossroads } from '../../machines/signals/signal-control/two-stage-intersection.ts';
 
 const activeOrders: Order[] = [

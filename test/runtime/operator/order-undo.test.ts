@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { initialState } from '../../../machines/district/replicated-state/apply-command.ts';
 import { formatCommand } from '../../../protocol/suggested-command.ts';
-import { listUndoCommands } from '../../../runtime/operator/order-undo.ts';
+import { listUndoCommands } from '../../../runtime/district/operator/order-undo.ts';
 
 test("keep the authors, so that a restored timed order suspends the crew's again", () => {
   const dark = { intersection: 'x1', order: 'dark' as const, by: { user: 'crew' } };

@@ -1,13 +1,13 @@
 /** `greenwave plan` waits only for what a node's control mode lets it confirm. */
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { encodePlan } from '../../../protocol/cluster/free-plans.ts';
+import { encodePlan } from '../../../protocol/district/log/free-plans.ts';
 import type { Control } from '../../../protocol/district/district.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
-import type { DistrictClient, LampStatus } from '../../../runtime/operator/district-client.ts';
-import { DistrictReports } from '../../../runtime/operator/district-reports.ts';
-import { runWithClient } from '../../../runtime/operator/district-session.ts';
-import { adoptPlan, findUnconfirmed } from '../../../runtime/operator/plan-adoption.ts';
-import { changePlan } from '../../../runtime/operator/plan-change.ts';
+import type { DistrictClient, LampStatus } from '../../../runtime/district/operator/district-client.ts';
+import { DistrictReports } from '../../../runtime/district/operator/district-reports.ts';
+import { runWithClient } from '../../../runtime/district/operator/district-session.ts';
+import { adoptPlan, findUnconfirmed } from '../../../runtime/district/operator/plan-adoption.ts';
+import { changePlan } from '../../../runtime/district/operator/plan-change.ts';
 import { crossroads, plan } from '../../machines/signals/signal-control/two-stage-intersection.ts';
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] }));

@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import { computeChecksum, entryOf } from '../../../machines/cluster/membership/monitor-ring.ts';
 import type { InboundMessage } from '../../../protocol/cluster/event.ts';
-import { ReceivedStatuses } from '../../../runtime/operator/received-statuses.ts';
-import { isSurveyComplete } from '../../../runtime/operator/survey-completion.ts';
+import { ReceivedStatuses } from '../../../runtime/district/operator/received-statuses.ts';
+import { isSurveyComplete } from '../../../runtime/district/operator/survey-completion.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
 
 const district = createDistrict(2);

@@ -3,11 +3,11 @@ import { expect, test } from 'vitest';
 import { realClock } from '../../../actors/bus/clock.ts';
 import { apply } from '../../../machines/district/replicated-state/apply-command.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
-import type { DistrictClient } from '../../../runtime/operator/district-client.ts';
-import { DistrictReports } from '../../../runtime/operator/district-reports.ts';
-import { DistrictSession } from '../../../runtime/operator/district-session.ts';
-import { findObstacles } from '../../../runtime/operator/obstacles.ts';
-import { submitOrder } from '../../../runtime/operator/order-submission.ts';
+import type { DistrictClient } from '../../../runtime/district/operator/district-client.ts';
+import { DistrictReports } from '../../../runtime/district/operator/district-reports.ts';
+import { DistrictSession } from '../../../runtime/district/operator/district-session.ts';
+import { findObstacles } from '../../../runtime/district/operator/obstacles.ts';
+import { submitOrder } from '../../../runtime/district/operator/order-submission.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
 
 const district = createDistrict(1);

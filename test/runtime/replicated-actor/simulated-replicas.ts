@@ -4,7 +4,7 @@
  */
 import { Actor, type AnyActorRef, type AnyStateMachine } from 'xstate';
 import type { HostingClock } from '../../../actors/node/member-host.ts';
-import type { GreenwaveNode } from '../../../actors/node/node.ts';
+import type { GreenwaveNode } from '../../../actors/district/node/node.ts';
 import {
   type ReplicatedInput,
   type ReplicatedLogic,

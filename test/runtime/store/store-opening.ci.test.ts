@@ -22,7 +22,7 @@ import { moveCorruptStore } from '../../../runtime/store/corrupt-store.ts';
 import { withExistingStore } from '../../../runtime/store/existing-store.ts';
 import { nameKeptFolder } from '../../../runtime/store/kept-files.ts';
 import { parseConfirmed } from '../../../runtime/store/last-confirmed.ts';
-import { recoverStore } from '../../../runtime/store/recovery.ts';
+import { recoverStore } from '../../../runtime/district/store/recovery.ts';
 import { type DirectoryStore, openLevelStore } from '../../../runtime/store/store-opening.ts';
 import { removeFolder } from '../../remove-folder.ts';
 

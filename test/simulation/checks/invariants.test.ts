@@ -7,7 +7,7 @@ import type { Replica } from '../../../machines/cluster/consensus/replica-state.
 import { initialState } from '../../../machines/district/replicated-state/apply-command.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Command, Entry, State } from '../../../protocol/cluster/log-commands.ts';
-import { lan } from '../../../protocol/district/timing.ts';
+import { lan } from '../../../protocol/cluster/timing.ts';
 import type { ObservedNode } from '../../../simulation/checks/cluster-record.ts';
 import { Invariants, invariants } from '../../../simulation/checks/invariants.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';

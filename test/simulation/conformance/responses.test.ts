@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import type { InboundMessage } from '../../../protocol/cluster/event.ts';
 import type { Message } from '../../../protocol/cluster/messages.ts';
 import type { Send } from '../../../protocol/cluster/requests.ts';
-import { lan } from '../../../protocol/district/timing.ts';
+import { lan } from '../../../protocol/cluster/timing.ts';
 import type { FakePeer } from '../../../simulation/conformance/fake-peer.ts';
 import type { ReceivedMessage } from '../../../simulation/conformance/recorder.ts';
 import { ReferenceNode } from '../../../simulation/conformance/reference-node.ts';

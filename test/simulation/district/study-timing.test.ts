@@ -1,6 +1,6 @@
 /** The cluster timing of a traffic study is valid, and leaves the signals alone. */
 import { describe, expect, it } from 'vitest';
-import { checkTiming } from '../../../protocol/district/timing.ts';
+import { checkTiming } from '../../../protocol/cluster/timing.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import { withStudyTiming } from '../../../simulation/district/study-timing.ts';
 

@@ -30,6 +30,7 @@ const COPIED = [
   'actors',
   'simulation',
   'cabinet',
+  'platform',
   'protocol',
   'transport',
   'xstate-tools/compiler',

@@ -38,7 +38,7 @@ test.each([
   {
     fault: 'a refused order is ignored without a log',
     model: 'startupEmpty',
-    file: 'actors/command-verification/unverified-orders.ts',
+    file: 'actors/district/command-verification/unverified-orders.ts',
     replace: 'if (followed.description) return followed;',
     by: 'return followed;',
     found: GREEN,
@@ -46,7 +46,7 @@ test.each([
   {
     fault: 'a refused order stops a cabinet with a log',
     model: 'startupIntact',
-    file: 'actors/command-verification/unverified-orders.ts',
+    file: 'actors/district/command-verification/unverified-orders.ts',
     replace: 'if (followed.description) return followed;',
     by: '',
     found: 'intact store is stopped',

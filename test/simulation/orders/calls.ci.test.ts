@@ -1,8 +1,8 @@
 /** A call over the network ends when its time is over, whatever has failed meanwhile. */
 import { describe, expect, test } from 'vitest';
-import { readCalls } from '../../../actors/observability/call-status.ts';
+import { readCalls } from '../../../actors/district/observability/call-status.ts';
 import type { Context as Phases } from '../../../machines/signals/signal-control/phases-context.ts';
-import { formatCall, listCalls } from '../../../protocol/cluster/calls.ts';
+import { formatCall, listCalls } from '../../../protocol/district/log/calls.ts';
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';

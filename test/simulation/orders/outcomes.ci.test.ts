@@ -1,7 +1,7 @@
 /** Tests that a command's outcome is true, and that orders reach nodes that were absent. */
 import { expect, test } from 'vitest';
 import { ORDER_CHECK_MS } from '../../../machines/district/description/startup-setup.ts';
-import { buildAcknowledgementRecord } from '../../../protocol/cluster/preempt-clear.ts';
+import { buildAcknowledgementRecord } from '../../../protocol/district/log/preempt-clear.ts';
 import { startDistrict } from './order-district.ts';
 
 test('a command that times out while the disks stall has an unknown outcome, and is committed once', async () => {

@@ -1,8 +1,8 @@
 /** Tests difficult elections: split votes, and nodes that can only send or only receive. */
 import { expect, test } from 'vitest';
 import type { Context as Election } from '../../../machines/cluster/consensus/election.ts';
-import { lan } from '../../../protocol/district/timing.ts';
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import { lan } from '../../../protocol/cluster/timing.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';
 import {
   findConvergenceProblem,

@@ -3,7 +3,7 @@
  * that replayed messages have no effect.
  */
 import { expect, test } from 'vitest';
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import { createSimulation } from '../../../simulation/district/simulation.ts';
 import { keyring } from '../../transport/keys.ts';
 

@@ -5,7 +5,7 @@
  */
 import { expect, test } from 'vitest';
 import type { Pairs } from '../../../machines/collections/immutable-map.ts';
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import { createSimulation } from '../../../simulation/district/simulation.ts';
 import { findConvergenceProblem } from '../../../simulation/scenarios/convergence.ts';
 import { proposePlans } from '../../../simulation/scenarios/workload.ts';

@@ -4,8 +4,8 @@
  */
 import { expect, test } from 'vitest';
 import { formerLeaseMs } from '../../../machines/cluster/consensus/lease.ts';
-import { lan } from '../../../protocol/district/timing.ts';
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import { lan } from '../../../protocol/cluster/timing.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';
 import { simulate } from '../../../simulation/scenarios/run-seed.ts';
 import { leaderOf, proposePlans, requestReads } from '../../../simulation/scenarios/workload.ts';

@@ -1,7 +1,7 @@
 /** Tests how an operator recovers a district that has permanently lost a majority of its voters. */
 import { expect, test } from 'vitest';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
-import { buildRecoveredStore } from '../../../runtime/store/new-cluster.ts';
+import { buildRecoveredStore } from '../../../runtime/district/store/new-cluster.ts';
 import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';
 import {
   findConvergenceProblem,

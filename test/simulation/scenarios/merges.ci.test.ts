@@ -3,10 +3,10 @@
  */
 import { expect, test } from 'vitest';
 import { isDisputed, isUndecided } from '../../../machines/district/commands/merge-records.ts';
-import { buildAcknowledgementRecord } from '../../../protocol/cluster/preempt-clear.ts';
+import { buildAcknowledgementRecord } from '../../../protocol/district/log/preempt-clear.ts';
 import { buildRetireCommand, descriptionOf } from '../../../protocol/cluster/roster.ts';
-import { readDistrict } from '../../../runtime/files/district-file.ts';
-import { buildRecoveredStore } from '../../../runtime/store/new-cluster.ts';
+import { readDistrict } from '../../../runtime/district/files/district-file.ts';
+import { buildRecoveredStore } from '../../../runtime/district/store/new-cluster.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import { createSharedDistrict } from '../../../simulation/district/shared-district.ts';
 import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { assert } from '../../../protocol/assert.ts';
 import { buildRetireCommand } from '../../../protocol/cluster/roster.ts';
-import { signRetirement } from '../../../runtime/keys/administration/revocation.ts';
+import { signRetirement } from '../../../runtime/district/keys/administration/revocation.ts';
 import { signRecord } from '../../../runtime/keys/holders/signed-record.ts';
 import { createSimulation } from '../../../simulation/district/simulation.ts';
 import {

@@ -5,7 +5,7 @@
 import { listSignedCommands } from '../../../actors/wire/command-signature.ts';
 import { operatorTools } from '../../../cli/options/simulated-operator-tools.ts';
 import type { MessageAuthenticator } from '../../../protocol/cluster/message-authentication.ts';
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
 import { commandDigest, hashText } from '../../../runtime/keys/holders/key-pair.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';

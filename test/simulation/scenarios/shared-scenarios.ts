@@ -4,7 +4,7 @@
  */
 import { computeSettlingTimeMs } from '../../../machines/district/commands/right-of-way.ts';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
-import { lan } from '../../../protocol/district/timing.ts';
+import { lan } from '../../../protocol/cluster/timing.ts';
 import { createSharedDistrict } from '../../../simulation/district/shared-district.ts';
 import type * as Cities from '../../../simulation/district/simulation.ts';
 import { leaderOf } from '../../../simulation/scenarios/workload.ts';

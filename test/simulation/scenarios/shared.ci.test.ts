@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { computeSettlingTimeMs } from '../../../machines/district/commands/right-of-way.ts';
 import { type GrantCommand, tailMs } from '../../../machines/signals/shared-intersection/grant.ts';
 import type { Group } from '../../../protocol/district/district.ts';
-import { lan } from '../../../protocol/district/timing.ts';
+import { lan } from '../../../protocol/cluster/timing.ts';
 import {
   createSharedDistrict,
   type NodesPerIntersection,

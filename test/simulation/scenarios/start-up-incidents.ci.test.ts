@@ -1,7 +1,7 @@
 /** Violates the invariants of start-up, retirement and revocation on purpose, with real nodes. */
 import { expect, test } from 'vitest';
 import { operatorTools } from '../../../cli/options/simulated-operator-tools.ts';
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import { Field, ViolationError } from '../../../simulation/scenarios/incident-field.ts';
 import { foundDistrict } from '../../../simulation/scenarios/incident-founding.ts';

@@ -4,7 +4,7 @@
  */
 import { expect, test } from 'vitest';
 import { computeSettlingTimeMs } from '../../../machines/district/commands/right-of-way.ts';
-import { lan } from '../../../protocol/district/timing.ts';
+import { lan } from '../../../protocol/cluster/timing.ts';
 import { createSharedDistrict } from '../../../simulation/district/shared-district.ts';
 import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';
 import { findConvergenceProblem, progressOf } from '../../../simulation/scenarios/convergence.ts';

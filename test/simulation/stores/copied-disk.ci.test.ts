@@ -5,7 +5,7 @@
  */
 import { expect, test } from 'vitest';
 import type { Store } from '../../../actors/io/storage.ts';
-import { createNode, type GreenwaveNode } from '../../../actors/node/node.ts';
+import { createNode, type GreenwaveNode } from '../../../actors/district/node/node.ts';
 import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';
 import { leaderOf } from '../../../simulation/scenarios/workload.ts';
 

@@ -4,7 +4,7 @@
  */
 import { expect, test } from 'vitest';
 import { logKey } from '../../../machines/cluster/consensus/log.ts';
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';
 import { leaderOf, proposePlans } from '../../../simulation/scenarios/workload.ts';
 

@@ -11,7 +11,7 @@ import { buildRetireCommand } from '../../../protocol/cluster/roster.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Timetable } from '../../../protocol/district/plan-timetable.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
-import { parseTimetable } from '../../../runtime/operator/timetable-rows.ts';
+import { parseTimetable } from '../../../runtime/district/operator/timetable-rows.ts';
 import { createRandom, type Random } from '../../../simulation/district/random.ts';
 import type { Simulation } from '../../../simulation/district/simulation.ts';
 import { submitAsOperator } from '../../../simulation/scenarios/maintenance.ts';

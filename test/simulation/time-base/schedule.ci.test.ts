@@ -3,10 +3,10 @@
 import { describe, expect, test } from 'vitest';
 import { planNameOf } from '../../../machines/district/commands/plan-ids.ts';
 import type { LoopReading } from '../../../protocol/cabinet/sensor-readings.ts';
-import { formatMode } from '../../../protocol/control-mode.ts';
+import { formatMode } from '../../../protocol/district/status/control-mode.ts';
 import type { Control } from '../../../protocol/district/district.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
-import { parseTimetable } from '../../../runtime/operator/timetable-rows.ts';
+import { parseTimetable } from '../../../runtime/district/operator/timetable-rows.ts';
 import { createStreet } from './street.ts';
 import {
   CHANGE_S,

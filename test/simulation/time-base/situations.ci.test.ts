@@ -1,6 +1,6 @@
 /** Complete nodes in single situations that the time base must survive. */
 import { expect, test } from 'vitest';
-import { readTimeBaseStatus } from '../../../actors/observability/time-base-view.ts';
+import { readTimeBaseStatus } from '../../../actors/district/observability/time-base-view.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';

@@ -2,7 +2,7 @@
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { ConfiguredPlan } from '../../../protocol/district/plan.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
-import { lan } from '../../../protocol/district/timing.ts';
+import { lan } from '../../../protocol/cluster/timing.ts';
 import {
   createCrossroads,
   createDistrict,

@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { conflictsOf, stageSecondsMin } from '../../../protocol/district/check-intersection.ts';
 import { greenGroupsOf } from '../../../protocol/district/queries.ts';
-import { readDistrict } from '../../../runtime/files/district-file.ts';
+import { readDistrict } from '../../../runtime/district/files/district-file.ts';
 import { layOutCorridors } from '../../../simulation/time-space/corridor.ts';
 import { computePlannedBand } from '../../../simulation/time-space/green-band.ts';
 

@@ -2,8 +2,8 @@
 import { fileURLToPath } from 'node:url';
 import type { Intersection, Link } from '../../../protocol/district/district.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
-import { lan } from '../../../protocol/district/timing.ts';
-import { readDistrict } from '../../../runtime/files/district-file.ts';
+import { lan } from '../../../protocol/cluster/timing.ts';
+import { readDistrict } from '../../../runtime/district/files/district-file.ts';
 import {
   createDistrict,
   createSignalGroup,

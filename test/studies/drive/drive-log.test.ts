@@ -7,7 +7,7 @@ import { mod } from '../../../protocol/arithmetic.ts';
 import type { Fact } from '../../../protocol/cluster/event.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import { withDefaults } from '../../../protocol/district/resolved-district.ts';
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import { DriveLog } from '../../../studies/drive/drive-log.ts';
 import { computeMeasures } from '../../../studies/measures/compute-measures.ts';
 import { crossroads } from '../../e2e/crossroads.ts';

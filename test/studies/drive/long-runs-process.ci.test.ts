@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import { readScenario } from '../../../formats/sumo/scenario.ts';
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import { runBaselinePrograms } from '../../../studies/random-towns/baseline-run.ts';
 import {
   hasScenarios,

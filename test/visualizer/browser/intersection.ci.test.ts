@@ -2,7 +2,7 @@
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
 import type { Intersection } from '../../../protocol/district/district.ts';
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import { serialiseJournal } from '../../../visualizer/sources/file-source.ts';
 import { findSeriousViolations } from './axe.ts';

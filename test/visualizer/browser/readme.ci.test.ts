@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { Page } from 'playwright-core';
 import { afterAll, expect, test } from 'vitest';
-import { PRINCIPAL_MACHINES } from '../../../actors/observability/principal-machines.ts';
+import { PRINCIPAL_MACHINES } from '../../../actors/district/observability/principal-machines.ts';
 import { listTableCommands } from '../../docs/documented-lines.ts';
 import { discoveryPort, Sandbox } from '../../e2e/processes.ts';
 import { hasTmux, Terminal } from '../../e2e/terminal.ts';

@@ -1,7 +1,7 @@
 /** Reads a replay from the Cluster view, as a user steps through it. */
 import { readFileSync } from 'node:fs';
 import type { Page } from 'playwright-core';
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import type { ShownStep } from '../replay/journal-claims.ts';
 
 /** Starts the replay with the given title, and leaves it open at its last step. */

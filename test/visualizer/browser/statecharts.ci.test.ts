@@ -4,7 +4,7 @@
  */
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
-import { PRINCIPAL_MACHINES } from '../../../actors/observability/principal-machines.ts';
+import { PRINCIPAL_MACHINES } from '../../../actors/district/observability/principal-machines.ts';
 import {
   BrowserFixture,
   open,

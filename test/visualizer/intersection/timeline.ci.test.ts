@@ -7,7 +7,7 @@ import { GREEN_RULES } from '../../../machines/signals/signal-control/adaptive/g
 import { isGreen, type Lamp } from '../../../protocol/cabinet/lamp.ts';
 import type { Fact } from '../../../protocol/cluster/event.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
-import { type JournalLine, journalTable } from '../../../protocol/journal/journal.ts';
+import { type JournalLine, journalTable } from '../../../protocol/district/journal/journal.ts';
 import { schemaCheck } from '../../../protocol/schema-check.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import { History } from '../../../visualizer/model/history.ts';

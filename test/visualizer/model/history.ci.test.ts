@@ -1,6 +1,6 @@
 /** Tests that a journal of any length can be viewed at any point in time. */
 import { expect, test } from 'vitest';
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import { leaderOf, roleOf, topLevelStateOf } from '../../../visualizer/model/district-view.ts';
 import { History } from '../../../visualizer/model/history.ts';
 import { restoreView } from '../../../visualizer/model/snapshot.ts';

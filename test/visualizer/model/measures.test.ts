@@ -3,7 +3,7 @@
  * intersection are found.
  */
 import { describe, expect, test } from 'vitest';
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import type { TimeRange } from '../../../simulation/traffic/lamp-strip.ts';
 import { History } from '../../../visualizer/model/history.ts';

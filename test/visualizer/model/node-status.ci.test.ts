@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import type { Fact } from '../../../protocol/cluster/event.ts';
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
-import { lan } from '../../../protocol/district/timing.ts';
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import { lan } from '../../../protocol/cluster/timing.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import { listAlarmRows } from '../../../visualizer/model/alarm-rows.ts';
 import {

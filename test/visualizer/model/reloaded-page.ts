@@ -3,7 +3,7 @@
  * run with random faults. Both must show the same.
  */
 import { expect } from 'vitest';
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import { createRandom } from '../../../simulation/district/random.ts';
 import { type DistrictView, leaderOf } from '../../../visualizer/model/district-view.ts';

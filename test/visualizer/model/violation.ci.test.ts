@@ -1,7 +1,7 @@
 /** Plants a bug in the quorum, and tests how the web UI explains the two leaders that result. */
 import { expect, test } from 'vitest';
 import { nodeMachines } from '../../../machines/node.ts';
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import { createViolationLine } from '../../../simulation/checks/violation-line.ts';
 import { createSimulation } from '../../../simulation/district/simulation.ts';
 import { leaderOf } from '../../../simulation/scenarios/workload.ts';

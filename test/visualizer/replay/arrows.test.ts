@@ -1,6 +1,6 @@
 /** Tests the arrows of the cluster drawing and their labels. */
 import { expect, test } from 'vitest';
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import { createNodeView } from '../../../visualizer/model/district-view.ts';
 import { History } from '../../../visualizer/model/history.ts';
 import { labelOf, selectLabelled } from '../../../visualizer/views/cluster/arrow-labels.ts';

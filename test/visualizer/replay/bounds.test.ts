@@ -1,6 +1,6 @@
 /** Tests that the memory of replays is bounded, however many faults a journal records. */
 import { expect, test } from 'vitest';
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import { History } from '../../../visualizer/model/history.ts';
 import { listEpisodes, readReplay } from '../../../visualizer/model/replay/replay.ts';
 

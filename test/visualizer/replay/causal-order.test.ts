@@ -1,6 +1,6 @@
 /** Tests the order in which a replay reads the lines of several processes. */
 import { expect, test } from 'vitest';
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import { sortCausally } from '../../../visualizer/model/replay/causal-order.ts';
 
 const sort = (lines: JournalLine[]) => sortCausally(lines).flatMap((one) => one.lines);

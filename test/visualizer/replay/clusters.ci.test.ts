@@ -1,6 +1,6 @@
 /** Replays a district that bootstraps as two clusters on a cut network, and then merges. */
 import { expect, test } from 'vitest';
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import { createSimulation } from '../../../simulation/district/simulation.ts';
 import { judgeReplays, listReplays } from './shown-replays.ts';

@@ -1,5 +1,5 @@
 /** The part of the oracle that judges what a step says about cut links and suspended nodes. */
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 
 /** No journal of a running node has a longer gap, and no silence is shorter. */
 const GAP_MS = 1500;

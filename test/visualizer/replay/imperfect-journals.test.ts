@@ -1,6 +1,6 @@
 /** Replays journals that begin late, whose lines arrive late, or that a page receives in parts. */
 import { expect, test, vi } from 'vitest';
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import { createSimulation } from '../../../simulation/district/simulation.ts';
 import { History } from '../../../visualizer/model/history.ts';

@@ -3,7 +3,7 @@
  * browser shows, and shares no code with the replay. `oracle.ts` also judges the drawings.
  */
 import { expect } from 'vitest';
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 
 export interface ShownStep {
   readonly kind: string;

@@ -1,6 +1,6 @@
 /** Tests the rules that a replay teaches, and that the oracle notices each kind of untruth. */
 import { expect, test } from 'vitest';
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';
 import { findGroups } from '../../../visualizer/model/groups.ts';

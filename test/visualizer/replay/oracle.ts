@@ -3,7 +3,7 @@
  * does, and shares no code with the replay or the district model. Whatever a drawing calls unknown
  * is accepted.
  */
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import { checkNetwork, checkResumptions } from './fault-claims.ts';
 import { checkTransition, type ShownTransition } from './transition-claims.ts';
 

@@ -1,5 +1,5 @@
 /** Simulates a district of 3 to 7 nodes in which seeded faults and commands overlap. */
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import { createSimulation } from '../../../simulation/district/simulation.ts';
 

@@ -1,6 +1,6 @@
 /** Tests the steps that a replay derives from the journal of a simulated district. */
 import { describe, expect, test } from 'vitest';
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import { roleOf } from '../../../visualizer/model/district-view.ts';
 import { findGroups } from '../../../visualizer/model/groups.ts';
 import { History } from '../../../visualizer/model/history.ts';

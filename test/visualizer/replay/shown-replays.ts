@@ -1,5 +1,5 @@
 /** Reads every replay of a journal as the page shows it, for the oracle. */
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import { type DistrictView, roleOf } from '../../../visualizer/model/district-view.ts';
 import { History } from '../../../visualizer/model/history.ts';
 import { describeCell } from '../../../visualizer/model/log-cells.ts';

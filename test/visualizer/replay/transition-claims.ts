@@ -1,5 +1,5 @@
 /** The part of the oracle that judges the panel "Last transition" of the `election` chart. */
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 
 export interface ShownTransition {
   readonly atMs: number;

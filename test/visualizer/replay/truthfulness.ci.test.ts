@@ -1,6 +1,6 @@
 /** Tests that replays of several kinds of fault state nothing that the journal contradicts. */
 import { expect, test } from 'vitest';
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import type { Simulation } from '../../../simulation/district/simulation.ts';
 import type { Replay } from '../../../visualizer/model/replay/replay.ts';
 import { simulateJournal } from '../simulated-journal.ts';

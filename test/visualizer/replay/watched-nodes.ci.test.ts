@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import { roleOf } from '../../../visualizer/model/district-view.ts';
 import { judgeReplays, listReplays, PROCESS_SLACK_MS } from './shown-replays.ts';
 

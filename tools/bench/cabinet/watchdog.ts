@@ -12,7 +12,7 @@ import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileHardware } from '../../../cabinet/hardware/file-hardware.ts';
-import { readDistrict, shippedDistrict } from '../../../runtime/files/district-file.ts';
+import { readDistrict, shippedDistrict } from '../../../runtime/district/files/district-file.ts';
 import { resolvePackagePath } from '../../../runtime/files/installation.ts';
 import { MeasuredProcess } from '../processes/measured-process.ts';
 import { createTempFolder, findFreePorts } from '../processes/scratch.ts';

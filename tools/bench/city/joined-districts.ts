@@ -7,7 +7,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { volatileStore } from '../../../actors/io/storage.ts';
-import { createNode, type GreenwaveNode } from '../../../actors/node/node.ts';
+import { createNode, type GreenwaveNode } from '../../../actors/district/node/node.ts';
 import { BorderForecasts } from '../../../gateways/city/border-forecasts.ts';
 import { encodeJson } from '../../../gateways/city/messages.ts';
 import { splitCity } from '../../../gateways/city/split/split-city.ts';
@@ -16,7 +16,7 @@ import { assert } from '../../../protocol/assert.ts';
 import type { BusEvent } from '../../../protocol/cluster/event.ts';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
 import { type District, withDefaults } from '../../../protocol/district/resolved-district.ts';
-import { shippedDistrict } from '../../../runtime/files/district-file.ts';
+import { shippedDistrict } from '../../../runtime/district/files/district-file.ts';
 import { createRandom } from '../../../simulation/district/random.ts';
 import type { SimulatedNode } from '../../../simulation/district/simulated-node.ts';
 import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';

@@ -1,5 +1,5 @@
 /** Runs a SUMO scenario with an oracle for empty greens at each light under adaptive control. */
-import { followsPhases } from '../../../actors/observability/node-forecast.ts';
+import { followsPhases } from '../../../actors/district/observability/node-forecast.ts';
 import { get } from '../../../formats/sumo/traci/commands.ts';
 import { lane } from '../../../formats/sumo/traci/variables.ts';
 import { VEHICLE_SPACE_M } from '../../../machines/signals/intersection-model/tuning.ts';

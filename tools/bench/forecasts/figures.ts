@@ -6,7 +6,7 @@ import Table from 'cli-table3';
 import { Command, Option } from 'commander';
 import { CONTROLS } from '../../../protocol/district/district.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
-import { readDistrict, shippedDistrict } from '../../../runtime/files/district-file.ts';
+import { readDistrict, shippedDistrict } from '../../../runtime/district/files/district-file.ts';
 import { parseCount } from '../integer-option.ts';
 import { summariseSamples } from '../statistics.ts';
 import { evaluateForecasts, type ForecastOutcome, isWithinBounds } from './forecast-evaluation.ts';

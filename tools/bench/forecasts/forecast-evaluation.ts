@@ -8,13 +8,13 @@
  * followed by one before the lamp change.
  */
 
-import { followsPhases } from '../../../actors/observability/node-forecast.ts';
+import { followsPhases } from '../../../actors/district/observability/node-forecast.ts';
 import type { ForecastCheck } from '../../../machines/signals/signal-control/adaptive/forecast-check.ts';
 import { isGreen, type Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { LampObservation } from '../../../protocol/cabinet/lamp-safety-checker.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
-import type { ExpectedChange } from '../../../protocol/signal-forecast.ts';
+import type { ExpectedChange } from '../../../protocol/district/status/signal-forecast.ts';
 import { createRandom } from '../../../simulation/district/random.ts';
 import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';
 import { DistrictTraffic } from '../../../simulation/traffic/district-traffic.ts';

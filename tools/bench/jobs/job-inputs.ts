@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { findSumo } from '../../../formats/sumo/io/executables.ts';
-import { readDistrict, shippedDistrict } from '../../../runtime/files/district-file.ts';
+import { readDistrict, shippedDistrict } from '../../../runtime/district/files/district-file.ts';
 import { resolvePackagePath } from '../../../runtime/files/installation.ts';
 import { generateUtdfStreet } from '../utdf-street.ts';
 

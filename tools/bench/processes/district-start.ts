@@ -7,7 +7,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import { readTreeCpuMs } from './measured-process.ts';
 import { createTempFolder, findFreePorts, removeTempFolder } from './scratch.ts';
 

@@ -4,7 +4,7 @@
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import { createBenchDistrict } from './bench-district.ts';
 import type { StartupCost } from './measured-cluster.ts';
 import { MeasuredProcess } from './measured-process.ts';

@@ -2,7 +2,7 @@
  * The `preemption` and `lamps` benchmarks, which measure the time from an operator's command to the
  * lamp change.
  */
-import { readDistrict, shippedDistrict } from '../../../runtime/files/district-file.ts';
+import { readDistrict, shippedDistrict } from '../../../runtime/district/files/district-file.ts';
 import { measureLampLatency } from '../lamp-latency.ts';
 import { LATENCY_KINDS, selectLatencies } from '../lamp-samples.ts';
 import { preemptionBoundMs } from '../preemption/bound.ts';

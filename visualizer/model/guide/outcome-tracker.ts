@@ -1,5 +1,5 @@
 /** Follows the journal for a limited time after a guided action, and describes the outcome. */
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import type { DistrictView } from '../district-view.ts';
 import type { History } from '../history.ts';
 import type { GuidedAction } from './guided-actions.ts';

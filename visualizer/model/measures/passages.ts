@@ -3,7 +3,7 @@
  * is when a vehicle would reach the stop line in free flow, as estimated from an advance detector
  * and the speed limit (Day et al. 2014). The journal is read incrementally.
  */
-import { VALUES_PER_VEHICLE } from '../../../protocol/journal/traffic-lines.ts';
+import { VALUES_PER_VEHICLE } from '../../../protocol/district/journal/traffic-lines.ts';
 import type { TimeRange } from '../../../simulation/traffic/lamp-strip.ts';
 import type { History } from '../history.ts';
 import { IncrementalReader } from '../incremental-reader.ts';

@@ -4,7 +4,7 @@
  * sent it, and a crash is recorded by another process. Every prefix of the result is a state that
  * the cluster can have been in (a consistent cut; Chandy and Lamport, 1985).
  */
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 
 /** The lines that record one transition of a node, or else a single line. No step divides them. */
 export interface Transition {

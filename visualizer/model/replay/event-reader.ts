@@ -1,7 +1,7 @@
 /** Reads the events of a replay from a journal. An event uses only the lines that precede it. */
 import { isSuccession } from '../../../protocol/cluster/reason-codes.ts';
-import type { JournalLine, LogTail } from '../../../protocol/journal/journal.ts';
-import { addReasonCode } from '../../../protocol/journal/reason-texts.ts';
+import type { JournalLine, LogTail } from '../../../protocol/district/journal/journal.ts';
+import { addReasonCode } from '../../../protocol/district/journal/reason-texts.ts';
 import { applyNextLine } from '../apply-line.ts';
 import { findElectedTerm, listClusters } from '../clusters.ts';
 import {

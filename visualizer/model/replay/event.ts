@@ -4,7 +4,7 @@ import type {
   SuspicionCode,
   VoteRefusalCode,
 } from '../../../protocol/cluster/reason-codes.ts';
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import type { Fault } from '../episode-view.ts';
 
 /** What nodes do in response to others, in the order in which one node usually does it. */

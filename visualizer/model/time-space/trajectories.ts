@@ -2,7 +2,7 @@
  * Builds the trajectories of vehicles along a corridor, for a time-space diagram. The journal is
  * read incrementally: each call resumes where the previous one stopped.
  */
-import { VALUES_PER_VEHICLE } from '../../../protocol/journal/traffic-lines.ts';
+import { VALUES_PER_VEHICLE } from '../../../protocol/district/journal/traffic-lines.ts';
 import type { Corridor } from '../../../simulation/time-space/corridor.ts';
 import {
   appendPoint,

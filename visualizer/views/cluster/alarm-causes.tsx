@@ -1,5 +1,5 @@
 /** The further causes and exceptions of an alarm, which a click reveals. */
-import type { AlarmRow } from '../../../protocol/cluster/alarm-summary.ts';
+import type { AlarmRow } from '../../../protocol/district/alarms/alarm-summary.ts';
 import { listFurtherReasons } from '../../model/alarm-rows.ts';
 
 export const AlarmCauses = ({ row }: { row: AlarmRow }) => {

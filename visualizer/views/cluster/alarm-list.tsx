@@ -2,7 +2,7 @@
  * Lists the active alarms that the nodes report, urgent alarms first. Renders nothing if there are
  * none.
  */
-import { isUrgent } from '../../../protocol/alarm-rows.ts';
+import { isUrgent } from '../../../protocol/district/status/alarm-rows.ts';
 import { formatAlarmDetails, listAlarmRows } from '../../model/alarm-rows.ts';
 import { formatTimestamp } from '../../view-model/format.ts';
 import type { PlaybackFrame, ViewModel } from '../../view-model/view-model.ts';

@@ -2,8 +2,8 @@
 
 import { formatLogCommand } from '../../../protocol/cluster/command-traits.ts';
 import { decodeCommand } from '../../../protocol/cluster/decoded-command.ts';
-import { planOf } from '../../../protocol/cluster/free-plans.ts';
-import { formatTargets } from '../../../protocol/cluster/order-text.ts';
+import { planOf } from '../../../protocol/district/log/free-plans.ts';
+import { formatTargets } from '../../../protocol/district/log/order-text.ts';
 import { describeCycle } from '../../../protocol/district/plan.ts';
 import { ScrollArea } from '../../elements/scroll-area.tsx';
 import { listClusters, logOf } from '../../model/clusters.ts';

@@ -1,8 +1,8 @@
 /** The current state of each signal group, like the status display of a controller. */
 import { isGreen } from '../../../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
-import type { ListedDetector } from '../../../protocol/journal/activity-lines.ts';
-import { formatExpectedChange, type GroupForecast } from '../../../protocol/signal-forecast.ts';
+import type { ListedDetector } from '../../../protocol/district/journal/activity-lines.ts';
+import { formatExpectedChange, type GroupForecast } from '../../../protocol/district/status/signal-forecast.ts';
 import { LampSymbol } from '../map/lamp-symbol.tsx';
 import { formatGreen, formatLamp } from './labels.ts';
 import type { SignalState } from './signal-state.ts';

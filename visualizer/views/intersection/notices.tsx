@@ -1,8 +1,8 @@
 /** The active operator overrides and alarms of one intersection. */
-import { concernsIntersection, isUrgent } from '../../../protocol/alarm-rows.ts';
-import type { AlarmRow } from '../../../protocol/cluster/alarm-summary.ts';
+import { concernsIntersection, isUrgent } from '../../../protocol/district/status/alarm-rows.ts';
+import type { AlarmRow } from '../../../protocol/district/alarms/alarm-summary.ts';
 import { formatAuthor } from '../../../protocol/cluster/audit.ts';
-import { formatOverride } from '../../../protocol/cluster/order-text.ts';
+import { formatOverride } from '../../../protocol/district/log/order-text.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import { formatAlarmDetails, listAlarmRows } from '../../model/alarm-rows.ts';

@@ -6,9 +6,9 @@
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
-import type { Hold } from '../../../protocol/green-reasons.ts';
-import type { ListedCall, ListedDetector } from '../../../protocol/journal/activity-lines.ts';
-import type { ExpectedChange, GroupForecast } from '../../../protocol/signal-forecast.ts';
+import type { Hold } from '../../../protocol/district/status/green-reasons.ts';
+import type { ListedCall, ListedDetector } from '../../../protocol/district/journal/activity-lines.ts';
+import type { ExpectedChange, GroupForecast } from '../../../protocol/district/status/signal-forecast.ts';
 import type { ActivityView, DistrictView } from '../../model/district-view.ts';
 import { resolveLamps } from '../../model/inferred-lamps.ts';
 

@@ -5,7 +5,7 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
-import type { GroupForecast } from '../../../protocol/signal-forecast.ts';
+import type { GroupForecast } from '../../../protocol/district/status/signal-forecast.ts';
 import type { PlaybackFrame, ViewModel } from '../../view-model/view-model.ts';
 import { readForecasts } from './signal-state.ts';
 

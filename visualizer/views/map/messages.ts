@@ -3,7 +3,7 @@
  * bootstrap and replication messages are drawn, because heartbeats would obscure them.
  */
 
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import type { Paint } from '../../elements/paint.ts';
 import { toPane } from '../../model/geometry.ts';
 import type { MapRenderState } from './render-state.ts';

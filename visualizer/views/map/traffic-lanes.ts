@@ -3,7 +3,7 @@
  * its lanes as the queue model does, so the model's road network tells which signal group controls
  * each one. If a recording has other roads, its lanes are matched by direction.
  */
-import type { RoadRecord } from '../../../protocol/journal/traffic-lines.ts';
+import type { RoadRecord } from '../../../protocol/district/journal/traffic-lines.ts';
 import { memoiseLatest } from '../../../protocol/memoise.ts';
 import { dot } from '../../../simulation/traffic/approaches.ts';
 import type { Lane } from '../../../simulation/traffic/road-network.ts';

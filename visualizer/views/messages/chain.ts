@@ -1,5 +1,5 @@
 /** Follows causal chains of messages across nodes. */
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import { messageKeyOf } from './exchange.ts';
 
 /** Maximum number of messages to follow in one causal chain. */

@@ -2,7 +2,7 @@
 
 import { useEffect, useState } from 'preact/hooks';
 import { formatMessageType } from '../../../protocol/cluster/raft-names.ts';
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import { labelState } from '../../model/role-labels.ts';
 import { formatTimestamp } from '../../view-model/format.ts';
 import type { PlaybackFrame, ViewModel } from '../../view-model/view-model.ts';

@@ -4,7 +4,7 @@
  */
 
 import type { VoteRefusalCode } from '../../../protocol/cluster/reason-codes.ts';
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import type { DistrictView } from '../../model/district-view.ts';
 import { isGranted } from '../../model/replay/event-reader.ts';
 import { createPresenceTracker, type PresenceTracker } from './presence.ts';

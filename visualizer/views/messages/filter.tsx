@@ -1,7 +1,7 @@
 /** A toolbar that selects the message types to display. Single types are folded away at first. */
 import { useState } from 'preact/hooks';
 import { formatMessageType } from '../../../protocol/cluster/raft-names.ts';
-import { ROUTINE_MESSAGES } from '../../../protocol/cluster/routine-messages.ts';
+import { ROUTINE_MESSAGES } from '../../../protocol/district/events/routine-messages.ts';
 import {
   isTypeShown,
   MESSAGE_KINDS,

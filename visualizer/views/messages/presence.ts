@@ -3,7 +3,7 @@
  * a broadcast, and the times at which nodes start and stop.
  */
 
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import type { DistrictView } from '../../model/district-view.ts';
 import { parseFaultNote } from '../../model/fault-notes.ts';
 

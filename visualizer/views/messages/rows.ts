@@ -4,7 +4,7 @@
  * is below its cause even if its timestamp is earlier. They are not to scale, because a message takes
  * about a millisecond whereas its effects can take a second.
  */
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import type { Transition } from '../../model/replay/causal-order.ts';
 import type { Exchange } from './exchange.ts';
 

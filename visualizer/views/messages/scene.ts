@@ -2,7 +2,7 @@
  * Builds the data for the sequence diagram at the displayed time: nodes, messages and positions.
  */
 
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import { type DistrictView, leaderOf } from '../../model/district-view.ts';
 import type { History } from '../../model/history.ts';
 import { sortCausally, type Transition } from '../../model/replay/causal-order.ts';

@@ -4,7 +4,7 @@
  */
 
 import { raftNameOf } from '../../../protocol/cluster/raft-names.ts';
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import type { DistrictView } from '../../model/district-view.ts';
 
 /**

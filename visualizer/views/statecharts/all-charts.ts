@@ -2,7 +2,7 @@
  * The charts of a node's machines. They are read from the machines of this build, which are also
  * those that the simulation in the browser runs.
  */
-import { machineOfActor } from '../../../actors/observability/principal-machines.ts';
+import { machineOfActor } from '../../../actors/district/observability/principal-machines.ts';
 import { steeringMachine } from '../../../gateways/ntcip/steering/steering.ts';
 import { peerMachine } from '../../../machines/cluster/membership/peer.ts';
 import { nodeMachine, nodeMachines } from '../../../machines/node.ts';

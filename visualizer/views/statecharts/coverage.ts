@@ -2,7 +2,7 @@
  * Determines which parts of each chart the generated tests cover. `npm run generate` writes the
  * coverage data.
  */
-import { machineOfActor } from '../../../actors/observability/principal-machines.ts';
+import { machineOfActor } from '../../../actors/district/observability/principal-machines.ts';
 import { transitionName } from '../../../xstate-tools/test-generator/chart-elements.ts';
 import type { Chart, ChartTransition } from './chart.ts';
 import coverageFile from './coverage.json' with { type: 'json' };

@@ -1,5 +1,5 @@
 /** Decides which nested states of a chart can be folded, and which are folded when it opens. */
-import { PRINCIPAL_MACHINES } from '../../../actors/observability/principal-machines.ts';
+import { PRINCIPAL_MACHINES } from '../../../actors/district/observability/principal-machines.ts';
 import { type Chart, flattenStates } from './chart.ts';
 import { canFold } from './graph.ts';
 

@@ -4,8 +4,8 @@
  * be hundreds of milliseconds apart on a busy host.
  */
 
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
-import { addReasonCode } from '../../../protocol/journal/reason-texts.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
+import { addReasonCode } from '../../../protocol/district/journal/reason-texts.ts';
 import type { DistrictView } from '../../model/district-view.ts';
 import type { History } from '../../model/history.ts';
 import { inferTransitions } from './activity.ts';

@@ -1,7 +1,7 @@
 /** Controls for selecting a node and a machine. Lists all machines with their current states. */
 
 import type { Signal } from '@preact/signals';
-import { PRINCIPAL_MACHINES } from '../../../actors/observability/principal-machines.ts';
+import { PRINCIPAL_MACHINES } from '../../../actors/district/observability/principal-machines.ts';
 import { type DistrictView, listNodesById } from '../../model/district-view.ts';
 import { labelState } from '../../model/role-labels.ts';
 import type { Chart } from './chart.ts';

@@ -2,7 +2,7 @@
  * Only a node's live feed has the states of its peers. For a simulation, a journal or `greenwave up`,
  * they follow from the events that the machine `peer` has emitted, except for the probes.
  */
-import { formatPeerActor } from '../../../actors/observability/principal-machines.ts';
+import { formatPeerActor } from '../../../actors/district/observability/principal-machines.ts';
 import { ALL_TO_ALL_MAX } from '../../../protocol/cluster/membership-messages.ts';
 import type { DistrictView, NodeView } from '../../model/district-view.ts';
 

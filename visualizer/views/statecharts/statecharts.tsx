@@ -5,7 +5,7 @@
 
 import { signal } from '@preact/signals';
 import { useMemo } from 'preact/hooks';
-import { compareMachines } from '../../../actors/observability/principal-machines.ts';
+import { compareMachines } from '../../../actors/district/observability/principal-machines.ts';
 import { assert } from '../../../protocol/assert.ts';
 import { EmptyState } from '../../elements/empty-state.tsx';
 import { leaderOf, roleOf } from '../../model/district-view.ts';

@@ -4,7 +4,7 @@
  * from scratch.
  */
 
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import type { LampChange, TimeRange } from '../../../simulation/traffic/lamp-strip.ts';
 import type { History } from '../../model/history.ts';
 

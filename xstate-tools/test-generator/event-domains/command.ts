@@ -1,6 +1,6 @@
 /** Test generator inputs for `command`: two targets, and obstacles that do and do not need a person. */
 import type { Observation } from '../../../machines/district/operator/command.ts';
-import type { Obstacle } from '../../../protocol/obstacle.ts';
+import type { Obstacle } from '../../../protocol/district/status/obstacle.ts';
 import type { EventDomain } from '../event-domain.ts';
 
 const obstacleOf = (kind: Obstacle['kind'], needsPerson: boolean): Obstacle => ({

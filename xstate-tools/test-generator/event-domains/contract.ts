@@ -2,7 +2,7 @@
  * Test generator inputs for cluster configuration changes (`contract`): every phase of a change,
  * initiated by this node or by a peer.
  */
-import { contractDigest, discoveryDefault } from '../../../protocol/district/timing.ts';
+import { contractDigest, discoveryDefault } from '../../../protocol/cluster/timing.ts';
 import type { EventDomain } from '../event-domain.ts';
 import { committedEvent, member, restoredEvent, self, timing } from './shared-values.ts';
 

@@ -3,7 +3,7 @@
  * incarnations of this node.
  */
 import { INCARNATION_STABLE_MS } from '../../../protocol/cluster/incarnation.ts';
-import { contractDigest, discoveryDefault } from '../../../protocol/district/timing.ts';
+import { contractDigest, discoveryDefault } from '../../../protocol/cluster/timing.ts';
 import type { Context, EventDomain } from '../event-domain.ts';
 import { messageFrom, receive, self, stall, timing, wait } from './shared-values.ts';
 

@@ -2,7 +2,7 @@
  * Test generator inputs for the node's supervisor: a failing machine or effect, a reported failure,
  * and shutdown.
  */
-import { discoveryDefault, lan } from '../../../protocol/district/timing.ts';
+import { discoveryDefault, lan } from '../../../protocol/cluster/timing.ts';
 import type { EventDomain } from '../event-domain.ts';
 import { soleIntersection, timing } from './shared-values.ts';
 

@@ -2,7 +2,7 @@
  * Test generator inputs for operator overrides (`orders`): overrides with and without an expiry
  * time, across a restart, and after an older snapshot is restored.
  */
-import type { Order } from '../../../protocol/cluster/operator-orders.ts';
+import type { Order } from '../../../protocol/district/log/operator-orders.ts';
 import type { EventDomain } from '../event-domain.ts';
 import { committedEvent, receive, restoredEvent, soleIntersection, wait } from './shared-values.ts';
 

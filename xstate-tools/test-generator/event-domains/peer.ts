@@ -4,7 +4,7 @@ import {
   failureDelayMs,
   indirectProbeDelayMs,
 } from '../../../machines/cluster/membership/suspicion.ts';
-import { lan } from '../../../protocol/district/timing.ts';
+import { lan } from '../../../protocol/cluster/timing.ts';
 import type { EventDomain } from '../event-domain.ts';
 
 const timing = lan();

@@ -3,8 +3,8 @@
 import { readAudit } from '../../../../protocol/cluster/audit.ts';
 import { formatStoredCommand } from '../../../../protocol/cluster/command-traits.ts';
 import { decodeCommand } from '../../../../protocol/cluster/decoded-command.ts';
-import { formatStoredOverride } from '../../../../protocol/cluster/order-text.ts';
-import type { Target } from '../../../../protocol/cluster/registers.ts';
+import { formatStoredOverride } from '../../../../protocol/district/log/order-text.ts';
+import type { Target } from '../../../../protocol/district/log/registers.ts';
 import { digestOf } from '../../../../protocol/digest.ts';
 import { toDescription } from '../../commands/file-values.ts';
 import { handlerOf } from '../../commands/handler-table.ts';

@@ -14,7 +14,7 @@
  * repaired.
  */
 import type { SensorFrame } from '../../../../protocol/cabinet/sensor-readings.ts';
-import type { Order } from '../../../../protocol/cluster/operator-orders.ts';
+import type { Order } from '../../../../protocol/district/log/operator-orders.ts';
 import type { Intersection } from '../../../../protocol/district/district.ts';
 import { namesLane } from '../../../../protocol/district/queries.ts';
 import { crossingSensor, type SensorState } from './sensor-diagnostics.ts';

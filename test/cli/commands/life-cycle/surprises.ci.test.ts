@@ -1,6 +1,6 @@
 /** What commands do about each other, about a lost majority and about the wrong file, in virtual time. */
 import { describe, expect, test } from 'vitest';
-import { shippedDistrict } from '../../../../runtime/files/district-file.ts';
+import { shippedDistrict } from '../../../../runtime/district/files/district-file.ts';
 import { FAULTS, fill, openScene, succeed } from './matrix.ts';
 import { VirtualDistrict } from './virtual-district.ts';
 

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { FORCE_OFF, GREEN, WALK } from '../../../../formats/event-log/event-codes.ts';
 import { isGreen, type Lamps } from '../../../../protocol/cabinet/lamp.ts';
-import type { JournalLine } from '../../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../../protocol/district/journal/journal.ts';
 import { createSimulation } from '../../../../simulation/district/simulation.ts';
 import { writeAndReadLogs } from '../written-log.ts';
 

@@ -11,7 +11,7 @@ import { createJournalEvents } from '../../../../formats/event-log/recording/jou
 import { isGreen, type Lamps } from '../../../../protocol/cabinet/lamp.ts';
 import { numbersOf } from '../../../../protocol/district/numbers.ts';
 import type { District } from '../../../../protocol/district/resolved-district.ts';
-import { readDistrict, shippedDistrict } from '../../../../runtime/files/district-file.ts';
+import { readDistrict, shippedDistrict } from '../../../../runtime/district/files/district-file.ts';
 import { createRandom } from '../../../../simulation/district/random.ts';
 import { createSimulation } from '../../../../simulation/district/simulation.ts';
 import { QueueModel } from '../../../../simulation/traffic/queue-model.ts';

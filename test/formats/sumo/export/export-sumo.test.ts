@@ -2,7 +2,7 @@
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { exportSumo } from '../../../../formats/sumo/export/export-sumo.ts';
-import { readDistrict, shippedDistrict } from '../../../../runtime/files/district-file.ts';
+import { readDistrict, shippedDistrict } from '../../../../runtime/district/files/district-file.ts';
 
 const path = (name: string) => fileURLToPath(new URL(name, import.meta.url));
 const district = readDistrict(shippedDistrict);

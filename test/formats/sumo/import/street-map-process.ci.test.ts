@@ -13,7 +13,7 @@ import { scenarioCommand } from '../../../../cli/commands/scenario.ts';
 import { importSumo } from '../../../../formats/sumo/import/import-sumo.ts';
 import { hasSumo } from '../../../../formats/sumo/io/executables.ts';
 import { readScenario } from '../../../../formats/sumo/scenario.ts';
-import { readDistrict } from '../../../../runtime/files/district-file.ts';
+import { readDistrict } from '../../../../runtime/district/files/district-file.ts';
 import { removeFolder } from '../../../remove-folder.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'greenwave-osm-'));

@@ -4,7 +4,7 @@
  */
 import { expect, test } from 'vitest';
 import { simulateDistrictInCity } from '../../../../gateways/city/scenarios/district-in-city.ts';
-import type { JournalLine } from '../../../../protocol/journal/journal.ts';
+import type { JournalLine } from '../../../../protocol/district/journal/journal.ts';
 import { listSeeds, sized } from '../../../size.ts';
 import { MINUTE_MS, runSeed } from './city-seeds.ts';
 

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { splitCity } from '../../../../gateways/city/split/split-city.ts';
 import { checkDistrict } from '../../../../protocol/district/check-district.ts';
 import type { DistrictFile } from '../../../../protocol/district/district.ts';
-import { readDistrict } from '../../../../runtime/files/district-file.ts';
+import { readDistrict } from '../../../../runtime/district/files/district-file.ts';
 import { resolvePackagePath } from '../../../../runtime/files/installation.ts';
 import { createDistrict } from '../../../../simulation/district/generated-district.ts';
 

@@ -13,7 +13,7 @@ import {
 import { PositionReturn } from '../../../../gateways/rsmp/gateway/position-return.ts';
 import { PriorityRequests } from '../../../../gateways/rsmp/gateway/priority-requests.ts';
 import { UncertainOutcomeError } from '../../../../gateways/rsmp/session/equipment.ts';
-import { createAdoptCommand } from '../../../../protocol/cluster/free-plans.ts';
+import { createAdoptCommand } from '../../../../protocol/district/log/free-plans.ts';
 import { OperatorError, UnknownOutcomeError } from '../../../../runtime/files/operator-error.ts';
 import { names } from '../sample-equipment.ts';
 import { district, SampleSite } from './sample-site.ts';

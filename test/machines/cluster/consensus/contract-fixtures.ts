@@ -9,7 +9,7 @@ import {
 } from '../../../../machines/district/replicated-state/apply-command.ts';
 import type { Command, State } from '../../../../protocol/cluster/log-commands.ts';
 import { digestOf } from '../../../../protocol/digest.ts';
-import { lan, type Timing } from '../../../../protocol/district/timing.ts';
+import { lan, type Timing } from '../../../../protocol/cluster/timing.ts';
 import { admitting, voters } from './replica-fixtures.ts';
 
 export const first = lan();

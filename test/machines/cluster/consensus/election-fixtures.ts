@@ -7,7 +7,7 @@ import {
   electionMachine,
 } from '../../../../machines/cluster/consensus/election.ts';
 import type { Message } from '../../../../protocol/cluster/messages.ts';
-import { lan } from '../../../../protocol/district/timing.ts';
+import { lan } from '../../../../protocol/cluster/timing.ts';
 import { MachineRunner, receivedFrom } from '../../machine-runner.ts';
 import { prove, type Row, runSteps, type Step, sends } from '../../table.ts';
 

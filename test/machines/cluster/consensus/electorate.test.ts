@@ -10,7 +10,7 @@ import {
 import { withPair } from '../../../../machines/collections/immutable-map.ts';
 import type { Command, Member, Voter } from '../../../../protocol/cluster/log-commands.ts';
 import { VOLATILE_STORE } from '../../../../protocol/cluster/roster.ts';
-import { lan } from '../../../../protocol/district/timing.ts';
+import { lan } from '../../../../protocol/cluster/timing.ts';
 import { MachineRunner, only } from '../../machine-runner.ts';
 import { isPlain, runStep, runSteps } from '../../table.ts';
 import { admitting, changing, elected, lost, voter } from './replica-fixtures.ts';

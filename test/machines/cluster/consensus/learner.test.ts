@@ -4,7 +4,7 @@
  * (Ongaro's dissertation, sections 4.1 and 4.2.1).
  */
 import { describe, expect, test } from 'vitest';
-import { lan } from '../../../../protocol/district/timing.ts';
+import { lan } from '../../../../protocol/cluster/timing.ts';
 import { only, sent } from '../../machine-runner.ts';
 import { runStep, runSteps } from '../../table.ts';
 import {

@@ -5,7 +5,7 @@
 import { describe, expect, test } from 'vitest';
 import { formerLeaseMs } from '../../../../machines/cluster/consensus/lease.ts';
 import type { Command } from '../../../../protocol/cluster/log-commands.ts';
-import type { Timing } from '../../../../protocol/district/timing.ts';
+import type { Timing } from '../../../../protocol/cluster/timing.ts';
 import {
   advanced,
   ask,

@@ -5,7 +5,7 @@
 import { expect } from 'vitest';
 import { formerLeaseMs, leaseMachine } from '../../../../machines/cluster/consensus/lease.ts';
 import { ALL } from '../../../../protocol/cluster/requests.ts';
-import { lan } from '../../../../protocol/district/timing.ts';
+import { lan } from '../../../../protocol/cluster/timing.ts';
 import { MachineRunner, receivedFrom } from '../../machine-runner.ts';
 import { runSteps, type Step, sends } from '../../table.ts';
 

@@ -11,7 +11,7 @@ import type { StoredLog } from '../../../../machines/cluster/consensus/replica-s
 import { NODE_FEATURES } from '../../../../protocol/cluster/features.ts';
 import type { Command, Entry, Voter } from '../../../../protocol/cluster/log-commands.ts';
 import type { Message } from '../../../../protocol/cluster/messages.ts';
-import { lan } from '../../../../protocol/district/timing.ts';
+import { lan } from '../../../../protocol/cluster/timing.ts';
 import { MachineRunner, receivedFrom } from '../../machine-runner.ts';
 import { type Row, runSteps, type Step, sends } from '../../table.ts';
 

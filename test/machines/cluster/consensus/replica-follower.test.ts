@@ -5,7 +5,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import type { replicaMachine } from '../../../../machines/cluster/consensus/replica.ts';
-import { lan } from '../../../../protocol/district/timing.ts';
+import { lan } from '../../../../protocol/cluster/timing.ts';
 import { only } from '../../machine-runner.ts';
 import { isPlain, prove, runStep, runSteps, sends } from '../../table.ts';
 import {

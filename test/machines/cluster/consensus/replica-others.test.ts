@@ -5,7 +5,7 @@
  */
 import { describe } from 'vitest';
 import type { replicaMachine } from '../../../../machines/cluster/consensus/replica.ts';
-import { lan } from '../../../../protocol/district/timing.ts';
+import { lan } from '../../../../protocol/cluster/timing.ts';
 import { receivedFrom } from '../../machine-runner.ts';
 import { prove, sends } from '../../table.ts';
 import {

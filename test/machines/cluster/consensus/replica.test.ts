@@ -4,7 +4,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import { replicaMachine } from '../../../../machines/cluster/consensus/replica.ts';
-import { lan } from '../../../../protocol/district/timing.ts';
+import { lan } from '../../../../protocol/cluster/timing.ts';
 import { MachineRunner, only } from '../../machine-runner.ts';
 import { prove, runStep, runSteps, sends } from '../../table.ts';
 import {

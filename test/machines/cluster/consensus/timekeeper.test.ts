@@ -6,7 +6,7 @@
 import { describe, expect, test } from 'vitest';
 import { boundAt } from '../../../../machines/cluster/consensus/clock-estimate.ts';
 import { timekeeperMachine } from '../../../../machines/cluster/consensus/timekeeper.ts';
-import { lan } from '../../../../protocol/district/timing.ts';
+import { lan } from '../../../../protocol/cluster/timing.ts';
 import { MachineRunner, only, receivedFrom, sent, typesOf } from '../../machine-runner.ts';
 
 const timing = lan();

@@ -14,7 +14,7 @@ import {
   type Contract,
   contractDigest,
   type Timing,
-} from '../../../../protocol/district/timing.ts';
+} from '../../../../protocol/cluster/timing.ts';
 import { contract, only, receivedFrom, sent } from '../../machine-runner.ts';
 import { first, second, third } from '../consensus/contract-fixtures.ts';
 import { announce, memberOf } from './membership-fixtures.ts';

@@ -13,7 +13,7 @@ import {
 } from '../../../../machines/cluster/membership/monitor-ring.ts';
 import type { Emitted } from '../../../../protocol/cluster/event.ts';
 import { ALL } from '../../../../protocol/cluster/requests.ts';
-import { lan } from '../../../../protocol/district/timing.ts';
+import { lan } from '../../../../protocol/cluster/timing.ts';
 import { MachineRunner, only, receivedFrom, sent, typesOf } from '../../machine-runner.ts';
 
 const timing = lan();

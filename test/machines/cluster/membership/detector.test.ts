@@ -8,7 +8,7 @@ import { timeToPhiMs } from '../../../../machines/cluster/membership/phi-accrual
 import type { Emitted, Only } from '../../../../protocol/cluster/event.ts';
 import type { Message } from '../../../../protocol/cluster/messages.ts';
 import { ALL } from '../../../../protocol/cluster/requests.ts';
-import { lan } from '../../../../protocol/district/timing.ts';
+import { lan } from '../../../../protocol/cluster/timing.ts';
 import { MachineRunner, only, receivedFrom, sent, typesOf } from '../../machine-runner.ts';
 
 const timing = lan();

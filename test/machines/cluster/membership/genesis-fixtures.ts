@@ -4,7 +4,7 @@ import {
   genesisMachine,
 } from '../../../../machines/cluster/membership/genesis.ts';
 import type { Ballot, Proposal } from '../../../../protocol/cluster/membership-messages.ts';
-import { lan } from '../../../../protocol/district/timing.ts';
+import { lan } from '../../../../protocol/cluster/timing.ts';
 import { MachineRunner, receivedFrom } from '../../machine-runner.ts';
 import { voter } from '../consensus/replica-fixtures.ts';
 

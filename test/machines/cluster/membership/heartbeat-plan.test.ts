@@ -9,7 +9,7 @@ import {
   type Ring,
   withEntry,
 } from '../../../../machines/cluster/membership/monitor-ring.ts';
-import { lan } from '../../../../protocol/district/timing.ts';
+import { lan } from '../../../../protocol/cluster/timing.ts';
 
 const listIds = (count: number) => Array.from({ length: count }, (_, k) => `n${k + 1}`);
 

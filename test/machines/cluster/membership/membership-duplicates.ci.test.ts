@@ -4,7 +4,7 @@ import { membershipMachine } from '../../../../machines/cluster/membership/membe
 import type { Only } from '../../../../protocol/cluster/event.ts';
 import type { Message } from '../../../../protocol/cluster/messages.ts';
 import { ALL } from '../../../../protocol/cluster/requests.ts';
-import { lan } from '../../../../protocol/district/timing.ts';
+import { lan } from '../../../../protocol/cluster/timing.ts';
 import { MachineRunner, only, receivedFrom, sent, typesOf } from '../../machine-runner.ts';
 import { address, announce, inputOf, memberOf } from './membership-fixtures.ts';
 

@@ -7,7 +7,7 @@ import {
 import type { Only } from '../../../../protocol/cluster/event.ts';
 import { NODE_FEATURES } from '../../../../protocol/cluster/features.ts';
 import type { Message } from '../../../../protocol/cluster/messages.ts';
-import { contractDigest } from '../../../../protocol/district/timing.ts';
+import { contractDigest } from '../../../../protocol/cluster/timing.ts';
 import { contract, MachineRunner } from '../../machine-runner.ts';
 
 export const address = (k: number) => ({ host: '10.0.0.1', port: 6000 + k });

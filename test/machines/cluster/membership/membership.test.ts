@@ -5,7 +5,7 @@
 import { describe, expect, test } from 'vitest';
 import { membershipMachine } from '../../../../machines/cluster/membership/membership.ts';
 import { ALL } from '../../../../protocol/cluster/requests.ts';
-import type { Contract } from '../../../../protocol/district/timing.ts';
+import type { Contract } from '../../../../protocol/cluster/timing.ts';
 import {
   contract,
   MachineRunner,

@@ -7,7 +7,7 @@ import {
   stateValueOf,
   stepPeer,
 } from '../../../../machines/cluster/membership/peer.ts';
-import { lan } from '../../../../protocol/district/timing.ts';
+import { lan } from '../../../../protocol/cluster/timing.ts';
 import { typesOf } from '../../machine-runner.ts';
 
 const timing = lan();

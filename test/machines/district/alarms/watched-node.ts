@@ -5,7 +5,7 @@ import { AlarmTracker } from '../../../../actors/alarm-list/alarm-tracker.ts';
 import type { NodeView, WatchedEvent } from '../../../../machines/district/alarms/watcher.ts';
 import { nodeWatchers } from '../../../../machines/node.ts';
 import type { AlarmChange } from '../../../../protocol/alarms.ts';
-import { lan } from '../../../../protocol/district/timing.ts';
+import { lan } from '../../../../protocol/cluster/timing.ts';
 import { VirtualClock } from '../../../../simulation/district/virtual-clock.ts';
 
 type WithTypeOnly<E> = E extends WatchedEvent ? Pick<E, 'type'> & Partial<E> : never;

@@ -5,7 +5,7 @@ import {
   validateCommand,
 } from '../../../../machines/district/replicated-state/apply-command.ts';
 import type { Command, State } from '../../../../protocol/cluster/log-commands.ts';
-import type { Grant } from '../../../../protocol/cluster/right-of-way.ts';
+import type { Grant } from '../../../../protocol/district/log/right-of-way.ts';
 import {
   BOUND_MS,
   crossing,

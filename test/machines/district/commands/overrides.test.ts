@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { applyOrder } from '../../../../machines/district/commands/overrides.ts';
 import { initialState } from '../../../../machines/district/replicated-state/apply-command.ts';
-import { SUSPENDED_MAX } from '../../../../protocol/cluster/operator-orders.ts';
+import { SUSPENDED_MAX } from '../../../../protocol/district/log/operator-orders.ts';
 
 test('beyond the limit of suspended overrides, the oldest ones and the newest are kept', () => {
   const order = { kind: 'order.give', intersection: 'x1' } as const;

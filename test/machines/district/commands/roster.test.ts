@@ -9,7 +9,7 @@ import type { Command, State } from '../../../../protocol/cluster/log-commands.t
 import { buildRetireCommand } from '../../../../protocol/cluster/roster.ts';
 import { digestOf } from '../../../../protocol/digest.ts';
 import type { Intersection } from '../../../../protocol/district/district.ts';
-import { resolveRetirement } from '../../../../runtime/operator/retirement.ts';
+import { resolveRetirement } from '../../../../runtime/district/operator/retirement.ts';
 import { crossroad } from '../../../e2e/crossroads.ts';
 
 const x1 = crossroad(1);

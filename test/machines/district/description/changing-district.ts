@@ -4,9 +4,9 @@
  * simulated, and a power cut loses every write that is not complete.
  */
 
-import type { OpenLamps } from '../../../../actors/io/lamps.ts';
+import type { OpenLamps } from '../../../../actors/district/io/lamps.ts';
 import type { Store } from '../../../../actors/io/storage.ts';
-import { createNode, type GreenwaveNode } from '../../../../actors/node/node.ts';
+import { createNode, type GreenwaveNode } from '../../../../actors/district/node/node.ts';
 import type { CommandRecord } from '../../../../cabinet/command-record.ts';
 import { type DescriptionSource, loadDescription } from '../../../../cabinet/description-loader.ts';
 import { createDriver, type Driver } from '../../../../cabinet/driver.ts';

@@ -1,12 +1,12 @@
 /** Tests cabinets that may have lost an order, with real nodes and lamp drivers in virtual time. */
 import { describe, expect, test } from 'vitest';
-import { readQuorumStatus } from '../../../../actors/observability/roster-view.ts';
+import { readQuorumStatus } from '../../../../actors/node/roster-view.ts';
 import { signCommand } from '../../../../actors/wire/command-signature.ts';
 import { SHARED_KEY } from '../../../../protocol/cluster/key-records.ts';
 import type { Command } from '../../../../protocol/cluster/log-commands.ts';
 import type { DistrictFile } from '../../../../protocol/district/district.ts';
 import { formatVoters } from '../../../../protocol/quorum-status.ts';
-import { canRunCutOff } from '../../../../runtime/late-address.ts';
+import { canRunCutOff } from '../../../../runtime/district/late-address.ts';
 import { crossroad } from '../../../e2e/crossroads.ts';
 import { TestRoot } from '../../../runtime/keys/test-root.ts';
 import { countGreens } from './changeover-judge.ts';

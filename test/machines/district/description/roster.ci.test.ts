@@ -1,11 +1,11 @@
 /** Tests clean stops, retirements and changes of nodes, on complete nodes in virtual time. */
 import { describe, expect, test } from 'vitest';
-import { readQuorumStatus } from '../../../../actors/observability/roster-view.ts';
+import { readQuorumStatus } from '../../../../actors/node/roster-view.ts';
 import type { Replica } from '../../../../machines/cluster/consensus/replica-state.ts';
 import type { Command, State } from '../../../../protocol/cluster/log-commands.ts';
 import { buildRetireCommand, descriptionOf } from '../../../../protocol/cluster/roster.ts';
 import { formatVoters } from '../../../../protocol/quorum-status.ts';
-import { resolveRetirement } from '../../../../runtime/operator/retirement.ts';
+import { resolveRetirement } from '../../../../runtime/district/operator/retirement.ts';
 import { crossroads } from '../../../e2e/crossroads.ts';
 import { countGreens, findViolations } from './changeover-judge.ts';
 import { ChangingDistrict } from './changing-district.ts';

@@ -4,7 +4,7 @@ import {
   apply,
   validateCommand,
 } from '../../../../machines/district/replicated-state/apply-command.ts';
-import { listDifferences } from '../../../../protocol/change/differences.ts';
+import { listDifferences } from '../../../../protocol/district/change/differences.ts';
 import {
   findLimitViolation,
   isOperatorCommand,

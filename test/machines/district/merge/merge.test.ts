@@ -10,7 +10,7 @@ import {
   ranksAbove,
 } from '../../../../protocol/cluster/cluster-name.ts';
 import { ALL } from '../../../../protocol/cluster/requests.ts';
-import { lan } from '../../../../protocol/district/timing.ts';
+import { lan } from '../../../../protocol/cluster/timing.ts';
 import { MachineRunner, receivedFrom } from '../../machine-runner.ts';
 import { isPlain, prove, type Row, runStep, sends } from '../../table.ts';
 

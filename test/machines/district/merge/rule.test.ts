@@ -29,7 +29,7 @@ import {
   type State,
 } from '../../../../protocol/cluster/log-commands.ts';
 import type { StateTransferVersion } from '../../../../protocol/cluster/merge-record.ts';
-import { buildAcknowledgementRecord } from '../../../../protocol/cluster/preempt-clear.ts';
+import { buildAcknowledgementRecord } from '../../../../protocol/district/log/preempt-clear.ts';
 import {
   buildRetireCommand,
   descriptionOf,

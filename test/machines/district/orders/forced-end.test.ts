@@ -4,7 +4,7 @@
  */
 import { expect, test } from 'vitest';
 import { ordersMachine } from '../../../../machines/district/orders/orders.ts';
-import type { Order } from '../../../../protocol/cluster/operator-orders.ts';
+import type { Order } from '../../../../protocol/district/log/operator-orders.ts';
 import { MachineRunner, only } from '../../machine-runner.ts';
 import { crossroads } from '../../signals/signal-control/two-stage-intersection.ts';
 

@@ -11,7 +11,7 @@ import {
 } from '../../../../machines/district/replicated-state/apply-command.ts';
 import type { Emitted } from '../../../../protocol/cluster/event.ts';
 import type { Command, State } from '../../../../protocol/cluster/log-commands.ts';
-import type { Order } from '../../../../protocol/cluster/operator-orders.ts';
+import type { Order } from '../../../../protocol/district/log/operator-orders.ts';
 import { MachineRunner } from '../../machine-runner.ts';
 import { crossroads } from '../../signals/signal-control/two-stage-intersection.ts';
 

@@ -5,7 +5,7 @@ import { initialState } from '../../../../machines/district/replicated-state/app
 import { applyZoneChange } from '../../../../machines/district/time-base/local-time.ts';
 import { correctToMedian } from '../../../../machines/district/time-base/time-base-vote.ts';
 import { type Events, timebaseMachine } from '../../../../machines/district/time-base/timebase.ts';
-import { lan } from '../../../../protocol/district/timing.ts';
+import { lan } from '../../../../protocol/cluster/timing.ts';
 
 const HOUR_MS = 3_600_000;
 /** A clock whose UTC is `errorS` ahead, in a zone that is `zoneH` ahead of UTC. */

@@ -7,7 +7,7 @@ import type { Emitted } from '../../../../protocol/cluster/event.ts';
 import type { Command, Member } from '../../../../protocol/cluster/log-commands.ts';
 import { checkPlan } from '../../../../protocol/district/check-intersection.ts';
 import type { ConfiguredPlan, Plan } from '../../../../protocol/district/plan.ts';
-import { lan } from '../../../../protocol/district/timing.ts';
+import { lan } from '../../../../protocol/cluster/timing.ts';
 import { seeded } from '../../../transport/seeded-random.ts';
 import { anyIntersection } from '../../any-intersection.ts';
 import { MachineRunner, only } from '../../machine-runner.ts';

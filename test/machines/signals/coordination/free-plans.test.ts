@@ -4,7 +4,7 @@ import {
   applyPlanChanges,
   isIneffectiveCycleChange,
 } from '../../../../machines/signals/coordination/plan-changes.ts';
-import { createAdoptCommand, planOf } from '../../../../protocol/cluster/free-plans.ts';
+import { createAdoptCommand, planOf } from '../../../../protocol/district/log/free-plans.ts';
 import { checkPlan } from '../../../../protocol/district/check-intersection.ts';
 import { createFreePlan, createTown } from '../../../simulation/time-base/town.ts';
 

@@ -6,7 +6,7 @@ import { selectNextPlan } from '../../../../machines/signals/coordination/plan-s
 import type { Emitted } from '../../../../protocol/cluster/event.ts';
 import type { Command, Member } from '../../../../protocol/cluster/log-commands.ts';
 import type { ConfiguredPlan, Plan } from '../../../../protocol/district/plan.ts';
-import { lan } from '../../../../protocol/district/timing.ts';
+import { lan } from '../../../../protocol/cluster/timing.ts';
 import { MachineRunner, only, receivedFrom } from '../../machine-runner.ts';
 import { crossroads } from '../signal-control/two-stage-intersection.ts';
 

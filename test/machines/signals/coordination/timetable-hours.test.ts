@@ -10,7 +10,7 @@ import { computePrecedence } from '../../../../protocol/district/calendar.ts';
 import type { ConfiguredPlan } from '../../../../protocol/district/plan.ts';
 import type { Timetable } from '../../../../protocol/district/plan-timetable.ts';
 import { resolveSchedule } from '../../../../protocol/district/schedule.ts';
-import { lan } from '../../../../protocol/district/timing.ts';
+import { lan } from '../../../../protocol/cluster/timing.ts';
 import { MachineRunner, only } from '../../machine-runner.ts';
 import { crossroads } from '../signal-control/two-stage-intersection.ts';
 

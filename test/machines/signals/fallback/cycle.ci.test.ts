@@ -6,7 +6,7 @@ import { importUtdf } from '../../../../formats/synchro/import/import-utdf.ts';
 import { fallbackCycleOf } from '../../../../machines/signals/fallback/fallback-cycle.ts';
 import type { Intersection } from '../../../../protocol/district/district.ts';
 import { withDefaults } from '../../../../protocol/district/resolved-district.ts';
-import { readDistrict } from '../../../../runtime/files/district-file.ts';
+import { readDistrict } from '../../../../runtime/district/files/district-file.ts';
 import { externalData } from '../../../external-data.ts';
 import { sized } from '../../../size.ts';
 import { findProblems } from './cycle-problems.ts';

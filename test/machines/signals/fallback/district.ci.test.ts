@@ -4,7 +4,7 @@ import { isFlashing, isGreen } from '../../../../protocol/cabinet/lamp.ts';
 import type { LampObservation } from '../../../../protocol/cabinet/lamp-safety-checker.ts';
 import type { Command } from '../../../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../../../protocol/district/district.ts';
-import { readDistrict } from '../../../../runtime/files/district-file.ts';
+import { readDistrict } from '../../../../runtime/district/files/district-file.ts';
 import { createSimulation } from '../../../../simulation/district/simulation.ts';
 import type { LampChange } from '../../../../simulation/timing-check/rules-oracle.ts';
 import { judgeLamps, LAYOUTS, OUTAGES, pickOutageMs } from './handovers.ts';

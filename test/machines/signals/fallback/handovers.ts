@@ -16,7 +16,7 @@ import { isGreen, isOutOfService, type Lamps } from '../../../../protocol/cabine
 import type { Control, Intersection } from '../../../../protocol/district/district.ts';
 import type { Plan } from '../../../../protocol/district/plan.ts';
 import { type District, withDefaults } from '../../../../protocol/district/resolved-district.ts';
-import { readDistrict } from '../../../../runtime/files/district-file.ts';
+import { readDistrict } from '../../../../runtime/district/files/district-file.ts';
 import { createRandom } from '../../../../simulation/district/random.ts';
 import {
   findBrokenRules,

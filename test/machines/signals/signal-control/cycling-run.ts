@@ -8,7 +8,7 @@ import type { Fact } from '../../../../protocol/cluster/event.ts';
 import { checkIntersection, checkPlan } from '../../../../protocol/district/check-intersection.ts';
 import type { Control, Intersection } from '../../../../protocol/district/district.ts';
 import type { Plan } from '../../../../protocol/district/plan.ts';
-import { createWaitingLimitChecker } from '../../../../protocol/journal/waiting-limit-checker.ts';
+import { createWaitingLimitChecker } from '../../../../protocol/district/journal/waiting-limit-checker.ts';
 import { TestBench } from '../../../../simulation/timing-check/test-bench.ts';
 import { seeded } from '../../../transport/seeded-random.ts';
 import type { Random } from '../../any-intersection.ts';

@@ -6,7 +6,7 @@ import {
   modeMachine,
   selectMode,
 } from '../../../../machines/signals/signal-control/mode.ts';
-import type { Order } from '../../../../protocol/cluster/operator-orders.ts';
+import type { Order } from '../../../../protocol/district/log/operator-orders.ts';
 import type { Control } from '../../../../protocol/district/district.ts';
 import { mode as domain } from '../../../../xstate-tools/test-generator/event-domains/mode.ts';
 import { MachineRunner, only } from '../../machine-runner.ts';

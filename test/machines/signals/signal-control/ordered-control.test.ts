@@ -4,7 +4,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import type { Emitted } from '../../../../protocol/cluster/event.ts';
-import type { Order } from '../../../../protocol/cluster/operator-orders.ts';
+import type { Order } from '../../../../protocol/district/log/operator-orders.ts';
 import { SensedIntersection } from './sensed-intersection.ts';
 import { traffic } from './traffic-estimates.ts';
 import { adopt, type ControllerRunner, greensOf, plan, ready } from './two-stage-intersection.ts';

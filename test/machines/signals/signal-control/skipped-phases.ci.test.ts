@@ -3,7 +3,7 @@
  * call is skipped, but not for long if its detector may be dead.
  */
 import { describe, expect, test } from 'vitest';
-import { computeNodeForecast } from '../../../../actors/observability/node-forecast.ts';
+import { computeNodeForecast } from '../../../../actors/district/observability/node-forecast.ts';
 import { isGreen } from '../../../../protocol/cabinet/lamp.ts';
 import type { Control, Group } from '../../../../protocol/district/district.ts';
 import { listGreens } from '../../../../simulation/timing-check/rules-oracle.ts';

@@ -3,7 +3,7 @@ import { phasesMachine } from '../../../../machines/signals/signal-control/phase
 import type { Lamps } from '../../../../protocol/cabinet/lamp.ts';
 import type { Group, Intersection } from '../../../../protocol/district/district.ts';
 import type { Plan } from '../../../../protocol/district/plan.ts';
-import { lan } from '../../../../protocol/district/timing.ts';
+import { lan } from '../../../../protocol/cluster/timing.ts';
 import { MachineRunner } from '../../machine-runner.ts';
 
 export const timing = lan();

@@ -3,8 +3,8 @@
  * compares forecasts with the actual lamp changes.
  */
 import { describe, expect, test } from 'vitest';
-import { computeNodeForecast } from '../../../../actors/observability/node-forecast.ts';
-import type { GroupForecast } from '../../../../protocol/signal-forecast.ts';
+import { computeNodeForecast } from '../../../../actors/district/observability/node-forecast.ts';
+import type { GroupForecast } from '../../../../protocol/district/status/signal-forecast.ts';
 import { call, inGreenOf, input, pass } from '../signal-control/preemption-events.ts';
 import {
   type ControllerRunner,

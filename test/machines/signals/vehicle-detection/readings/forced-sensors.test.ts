@@ -10,7 +10,7 @@ import type {
   Reading,
   SensorFrame,
 } from '../../../../../protocol/cabinet/sensor-readings.ts';
-import type { Order } from '../../../../../protocol/cluster/operator-orders.ts';
+import type { Order } from '../../../../../protocol/district/log/operator-orders.ts';
 import { MachineRunner, only } from '../../../machine-runner.ts';
 import { junction } from '../../signal-control/traffic-estimates.ts';
 

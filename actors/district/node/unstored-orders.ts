@@ -1,0 +1,99 @@
+/**
+ * Selects the overrides that a node must add to its store before it restarts from it. A node whose
+ * disk has failed goes on applying the log in memory, and the lamps never wait for the disk, so the
+ * store may lack a flash or dark order that a crew relies on.
+ *
+ * The overrides are stored with the log position at which they were in force, and the log replaces
+ * them when it gets there (`machines/district/orders/stored-orders.ts`). No entry is added, so Raft's state
+ * comes only from the disk. An override from another cluster than the store's has no such position,
+ * and nothing could ever end it. The node then keeps running as it is.
+ */
+import { termAt } from '../../../machines/cluster/consensus/log.ts';
+import { identifyOrder, withSuspended } from '../../../machines/district/commands/overrides.ts';
+import { findOrdersAhead } from '../../../machines/district/merge/carried.ts';
+import { saveCountdowns } from '../../../machines/district/orders/countdowns.ts';
+import type { Context as Orders } from '../../../machines/district/orders/orders.ts';
+import { pendingAdded, recoverOrders } from '../../../machines/district/orders/stored-orders.ts';
+import type { LogPosition } from '../../../machines/district/replicated-state/log-replay.ts';
+import type { Followed } from '../../../machines/followed-commands.ts';
+import type { Stored } from '../../../machines/stored-state.ts';
+import type { Batch, Store } from '../../io/storage.ts';
+import type { GreenwaveNode } from './node-types.ts';
+
+/** Values of a store. Each has its name as its key. */
+export type Additions = Pick<Stored, 'added' | 'orders' | 'followed'>;
+
+/** Returns what `stored` lacks, or undefined if it cannot hold an override that the node follows. */
+export type SelectAdditions = (stored: Stored) => Additions | undefined;
+
+export const toAdditionPuts = (additions: Additions): Batch['puts'] =>
+  Object.entries(additions).map(([key, value]) => ({ key, value }));
+
+/** What an incarnation knows about its overrides at one instant. */
+interface Knowledge {
+  readonly orders: Orders;
+  /** The positions of the logs from which the overrides come. */
+  readonly sources: readonly (LogPosition & { readonly cluster: string | undefined })[];
+  readonly followed: Followed | undefined;
+  readonly atMs: number;
+}
+
+/** Returns a function that captures what the node follows. It must be called before the node stops. */
+export const watchUnstoredOrders = (
+  node: Pick<GreenwaveNode, 'watch' | 'getSnapshot'>,
+  { recovered }: Pick<Store, 'recovered'>,
+  now: () => number,
+): (() => SelectAdditions) => {
+  let cluster = recovered.group?.group;
+  let { followed } = recovered;
+  node.watch((event) => {
+    if (event.type === 'genesis.formed') cluster = event.group;
+    // The verifier writes nothing else.
+    if (event.type === 'storage.write' && event.owner === 'verifier')
+      followed = event.puts[0]?.value as Followed;
+  });
+  return () => {
+    const orders = node.getSnapshot('orders')?.context;
+    const replica = node.getSnapshot('replica')?.context;
+    const startup = node.getSnapshot('startup')?.context;
+    if (!orders?.intersection || !replica) return () => ({});
+    const { index, term } = orders.isCaughtUp
+      ? { index: replica.commit, term: termAt(replica.log, replica.commit) ?? replica.base.term }
+      : orders.stored;
+    const sources = [{ cluster, index, term }, ...(startup?.answers ?? [])];
+    const knowledge = { orders, sources, followed, atMs: now() };
+    return (stored) => selectAdditions(knowledge, stored);
+  };
+};
+
+const selectAdditions = (knowledge: Knowledge, stored: Stored): Additions | undefined => {
+  const { orders, supplied, activeOrders, intersection, running } = knowledge.orders;
+  const [source] = knowledge.sources
+    .filter(({ cluster }) => cluster !== undefined && cluster === stored.group?.group)
+    .sort((a, b) => b.term - a.term || b.index - a.index);
+  const ahead = findOrdersAhead(stored);
+  if (source && source.index > (ahead?.index ?? 0)) {
+    const own = [...orders, ...supplied].filter((one) => one.intersection === intersection?.id);
+    const added = { index: source.index, term: source.term, orders: own };
+    if (pendingAdded({ log: stored.log, added })) {
+      const followed = mergeFollowed(stored.followed, knowledge.followed);
+      const countdowns = { ...stored.orders, ...saveCountdowns(running, knowledge.atMs) };
+      return { added, orders: countdowns, ...(followed && { followed }) };
+    }
+  }
+  // The store is at least as recent as the node's log, or it belongs to another cluster.
+  const isStoreCluster = source !== undefined && knowledge.sources[0]?.cluster === source.cluster;
+  const inStore = (ahead ?? recoverOrders(stored.log, intersection)).orders
+    .flatMap(withSuspended)
+    .map(identifyOrder);
+  const foreign = isStoreCluster ? supplied : activeOrders;
+  return foreign.every((order) => inStore.includes(identifyOrder(order))) ? {} : undefined;
+};
+
+/** The verifier trusts a store that has no record, and otherwise only the overrides in it. */
+const mergeFollowed = (stored: Followed | undefined, current: Followed | undefined) => {
+  if (!stored || !current) return undefined;
+  const added = current.orders.filter(({ id }) => !stored.orders.some((one) => one.id === id));
+  const { unverified } = current;
+  return { ...stored, orders: [...stored.orders, ...added], ...(unverified && { unverified }) };
+};

@@ -1,0 +1,27 @@
+/** Reads from a leader's machines which plan is due, and which intersections do not follow it. */
+
+import { planNameOf } from '../../../machines/district/commands/plan-ids.ts';
+import type { GetSnapshot } from '../../../machines/node.ts';
+import { isSamePlan, selectDuePlan } from '../../../machines/signals/coordination/plan-selection.ts';
+import { planOf } from '../../../protocol/district/log/free-plans.ts';
+import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
+import { findScheduledPlan, listScheduledPlans } from '../../../protocol/district/schedule.ts';
+import { listUncoordinated, type ScheduleStatus } from '../../../protocol/district/schedule-status.ts';
+
+/** Returns undefined unless the node is the leader, and a schedule is in force. */
+export const readScheduleStatus = (stateOf: GetSnapshot): ScheduleStatus | undefined => {
+  const coordination = stateOf('coordination');
+  if (!coordination || coordination.value === 'following') return undefined;
+  const { filed, state, minute, days = { today: [], yesterday: [] } } = coordination.context;
+  if (minute === null || listScheduledPlans(filed).length === 0) return undefined;
+  const active = planOf(state);
+  // The leader does not adopt a plan with the same timings again under another name.
+  const usable = selectDuePlan(coordination.context);
+  const running = usable && isSamePlan(active, usable) ? usable : active;
+  const due = findScheduledPlan(filed, minute, days);
+  return {
+    ...(due && { due: due.id }),
+    ...(running && { running: planNameOf(running) }),
+    uncoordinated: listUncoordinated(intersectionsOf(state)),
+  };
+};

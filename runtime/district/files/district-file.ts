@@ -1,0 +1,76 @@
+/**
+ * Reads and validates a district file. All problems are reported with line and column before
+ * anything is started.
+ */
+
+import { checkDistrict } from '../../../protocol/district/check-district.ts';
+import { JSON_LIMITS, type JsonKind } from '../../../protocol/district/file-limits.ts';
+import type { District } from '../../../protocol/district/resolved-district.ts';
+import { warnOfTimeZone } from './district-warnings.ts';
+import { readFileUpTo } from '../../files/file-content.ts';
+import { resolvePackagePath } from '../../files/installation.ts';
+import { createSizeError, type ParsedFile, parseBytes } from '../../files/json-text.ts';
+import { OperatorError } from '../../files/operator-error.ts';
+import { formatReadError } from '../../files/system-errors.ts';
+
+/** The path of the example district that ships with the package. */
+export const shippedDistrict = resolvePackagePath('districts/arterial.json');
+
+/** Converts a file system error from reading `file` into an `OperatorError`. */
+export const unreadableFileError = (file: string, error: unknown): OperatorError =>
+  new OperatorError(formatReadError(file, error));
+
+/**
+ * Reads a JSON file. Throws an `OperatorError` with the position of the first syntax error.
+ * Comments and trailing commas are accepted, because editors allow them in configuration files.
+ */
+export const parseFile = (file: string, kind: JsonKind): ParsedFile => {
+  let bytes: Uint8Array | undefined;
+  try {
+    bytes = readFileUpTo(file, JSON_LIMITS[kind].bytes);
+  } catch (error) {
+    throw unreadableFileError(file, error);
+  }
+  if (!bytes) throw createSizeError(file, kind);
+  return parseBytes(file, bytes, kind);
+};
+
+/** Maximum number of problems that one error message lists, to keep it readable. */
+const PROBLEMS_SHOWN_MAX = 40;
+
+/** Creates a single error that lists the problems of a file. */
+export const problemsError = (file: string, list: readonly string[], consequence: string) => {
+  const count = list.length === 1 ? '1 problem' : `${list.length} problems`;
+  const shown = list.slice(0, PROBLEMS_SHOWN_MAX);
+  const more = list.length > shown.length ? [`  and ${list.length - shown.length} more`] : [];
+  return new OperatorError(
+    `${file} has ${count}; ${consequence}:\n${[...shown, ...more].join('\n')}`,
+  );
+};
+
+/**
+ * Reads and validates a district file. The file is JSON, and may contain comments and trailing
+ * commas. A time zone that is no Area/City name gets a process warning.
+ *
+ * @param file The path of the district file.
+ * @returns The validated district, with defaults applied.
+ * @throws {@link OperatorError} if the file cannot be read or is invalid. The message lists the
+ * problems with their lines and columns.
+ * @example
+ * ```ts
+ * const district = readDistrict('district.json');
+ * console.log(district.intersections.map(({ id }) => id));
+ * ```
+ */
+export const readDistrict = (file: string): District => readDistrictFile(file).district;
+
+/** Like `readDistrict`, but also returns the function that finds positions in the file. */
+export const readDistrictFile = (
+  file: string,
+): Pick<ParsedFile, 'list'> & { district: District } => {
+  const { value, list } = parseFile(file, 'district');
+  const result = checkDistrict(value);
+  if (!('district' in result)) throw problemsError(file, list(result.problems), 'nothing was done');
+  warnOfTimeZone(result.district, list);
+  return { district: result.district, list };
+};

@@ -1,0 +1,66 @@
+/**
+ * Follows a running district as a read-only observer, and produces journal lines from what it
+ * receives.
+ */
+
+import { realClock } from '../../../actors/bus/clock.ts';
+import type { District } from '../../../protocol/district/resolved-district.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
+import { ObservedJournal } from './observed-journal.ts';
+import { type JoinOptions, withObserver } from './observer.ts';
+
+/** Interval at which the failure detector's suspicion level (φ) is updated. */
+const PHI_INTERVAL_MS = 500;
+/**
+ * The duration of a subscription to the nodes' lamp status and alarms, and the interval at which it
+ * is renewed.
+ */
+const SUBSCRIPTION_MS = 60_000;
+const REQUEST_INTERVAL_MS = 10_000;
+/** Least interval between further requests, which fetch the followers' new commit index. */
+const COMMIT_INTERVAL_MS = 2_000;
+
+/** Without `alarmChanges`, an alarm would be shown until the request that follows its end. */
+export const WATCH_SURVEY = { alarms: true, alarmChanges: true, forecasts: true } as const;
+
+export interface WatchOptions extends Omit<JoinOptions, 'onEvent' | 'onlyWatches'> {
+  readonly write: (line: JournalLine) => void;
+  /** The observer node disconnects from the district when this promise resolves. */
+  readonly stopped: Promise<void>;
+}
+
+/**
+ * Runs until the `stopped` promise resolves. Throws an `OperatorError` if the district is not
+ * found.
+ */
+export const watchDistrict = async (
+  district: District,
+  { write, stopped, ...options }: WatchOptions,
+): Promise<void> => {
+  const journal = new ObservedJournal({
+    by: 'watch',
+    beatMs: district.timing.beatMs,
+    now: realClock.now,
+    wall: Date.now,
+    write,
+  });
+
+  const joinOptions = { ...options, onEvent: journal.record, onlyWatches: true };
+  const watched = withObserver(district, joinOptions, async ({ node }) => {
+    const requestStatus = () => node.survey(SUBSCRIPTION_MS, WATCH_SURVEY);
+    requestStatus();
+    const phiTimer = setInterval(() => journal.writeSuspicions(), PHI_INTERVAL_MS);
+    const requestTimer = setInterval(requestStatus, REQUEST_INTERVAL_MS);
+    const commitTimer = setInterval(
+      () => journal.hasOutdatedCommit && requestStatus(),
+      COMMIT_INTERVAL_MS,
+    );
+    await stopped;
+    clearInterval(commitTimer);
+    clearInterval(phiTimer);
+    clearInterval(requestTimer);
+  });
+  // Race the connection attempt against the stop promise, so that the user can cancel while the
+  // district is still being searched for.
+  await Promise.race([stopped, watched]);
+};
