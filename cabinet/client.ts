@@ -5,6 +5,8 @@
  * cannot be sent immediately is dropped rather than queued, because a late sequence is useless.
  */
 import type { Socket } from 'node:net';
+import type { SocketAddress } from '../platform/local-socket.ts';
+import { connectLocal } from '../platform/local-socket.ts';
 import { STORE_VERSION } from '../protocol/cabinet/driver-features.ts';
 import {
   type Bridge,
@@ -26,8 +28,6 @@ import {
 } from '../protocol/cabinet/lamp-driver-lines.ts';
 import { ClockComparison, type ClockOffset } from './clock-comparison.ts';
 import { readSocketLines } from './host/lines.ts';
-import type { SocketAddress } from '../platform/local-socket.ts';
-import { connectLocal } from '../platform/local-socket.ts';
 import { KeySender } from './key-transfer.ts';
 
 const MIN_RETRY_DELAY_MS = 50;

@@ -6,8 +6,9 @@
  * The mapping of outputs never changes while the driver runs. Other signal groups or heads need a
  * restart, at which the driver checks and locks the hardware again.
  */
-import { hasSameNodes, hasSameWiring } from '../protocol/district/change/wiring.ts';
+
 import { digestOf } from '../protocol/digest.ts';
+import { hasSameNodes, hasSameWiring } from '../protocol/district/change/wiring.ts';
 import type { Intersection } from '../protocol/district/district.ts';
 import type { Driver } from './driver.ts';
 

@@ -5,6 +5,8 @@
  * reading is disconnected.
  */
 import { createServer, type Server, type Socket } from 'node:net';
+import { issueSecret, type SocketAddress, type SocketSecret } from '../platform/local-socket.ts';
+import { readProcessMetrics, type TimerLag } from '../platform/process-metrics.ts';
 import {
   DRIVER_COMMANDS,
   DRIVER_FEATURES,
@@ -51,9 +53,7 @@ import { isReal } from './hardware/simulated-hardware.ts';
 import { CabinetError } from './host/address.ts';
 import type { DriverClock } from './host/driver-timer.ts';
 import { readSocketLines } from './host/lines.ts';
-import { issueSecret, type SocketAddress, type SocketSecret } from '../platform/local-socket.ts';
 import { MonitoredSocket, waitForPreviousDriver } from './host/monitored-socket.ts';
-import { readProcessMetrics, type TimerLag } from '../platform/process-metrics.ts';
 import { CabinetInputs } from './inputs.ts';
 import { type DriverKeys, splitRecords } from './key-transfer.ts';
 import { type Latch, type MaybePromise, type StartUpRead, whenResolved } from './latch.ts';

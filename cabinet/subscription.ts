@@ -4,6 +4,7 @@
  * has no timer, and connects when its owner polls it.
  */
 import type { Socket } from 'node:net';
+import { connectLocal } from '../platform/local-socket.ts';
 import {
   type LineFromDriver,
   type LineFromNode,
@@ -11,7 +12,6 @@ import {
   serialiseLampLine,
 } from '../protocol/cabinet/lamp-driver-lines.ts';
 import { readSocketLines } from './host/lines.ts';
-import { connectLocal } from '../platform/local-socket.ts';
 
 /** A driver that leaves this much unread is disconnected. */
 const UNREAD_BYTES_MAX = 16_384;

@@ -19,22 +19,22 @@ export type { Clock, Suspension, WatchSuspension } from '../actors/bus/clock.ts'
 export { realClock } from '../actors/bus/clock.ts';
 export type { LampHandlers, LampPort, OpenLamps } from '../actors/district/io/lamps.ts';
 export type { OpenSensors, SensorListener, SensorPort } from '../actors/district/io/sensors.ts';
-export type { Batch, Store } from '../actors/io/storage.ts';
-export { volatileStore } from '../actors/io/storage.ts';
 export type {
   GreenwaveNode,
   NodeOptions,
   Reading,
   SurveyOptions,
 } from '../actors/district/node/node-types.ts';
+export type { Batch, Store } from '../actors/io/storage.ts';
+export { volatileStore } from '../actors/io/storage.ts';
 export type { Answer } from '../actors/requests/request-client.ts';
 export type { JoinClusterOptions } from '../runtime/cluster-member/join-cluster.ts';
 export { joinCluster } from '../runtime/cluster-member/join-cluster.ts';
 export { createNode } from '../runtime/district/create-node.ts';
 export { readDistrict } from '../runtime/district/files/district-file.ts';
+export { runNode } from '../runtime/district/host/run-node.ts';
 export { OperatorError } from '../runtime/files/operator-error.ts';
 export type { RunningNode } from '../runtime/host/node-host.ts';
-export { runNode } from '../runtime/district/host/run-node.ts';
 export type { ExitReason, RunNodeOptions } from '../runtime/host/run-node-options.ts';
 export { newIncarnation, newStoreId } from '../runtime/store/level-store.ts';
 export { openLevelStore } from '../runtime/store/store-opening.ts';
@@ -48,13 +48,17 @@ export type { Hardware } from '../cabinet/hardware/hardware.ts';
 export { memoryHardware } from '../cabinet/hardware/hardware.ts';
 export { checkHardware } from '../cabinet/hardware/lamp-test.ts';
 export { CabinetError, cabinetSocket, sensorSocket } from '../cabinet/host/address.ts';
-export type { SocketAddress } from '../platform/local-socket.ts';
 export type { Report } from '../cabinet/server.ts';
-export { printLine } from '../runtime/io/live-output.ts';
+export type { SocketAddress } from '../platform/local-socket.ts';
 export type { LampDriverAddress } from '../runtime/district/lamp-driver/lamp-driver-client.ts';
 export { lampsAt } from '../runtime/district/lamp-driver/lamp-driver-client.ts';
-export type { LampsOptions, RunningLamps, Shown } from '../runtime/district/lamp-driver/run-lamp-driver.ts';
+export type {
+  LampsOptions,
+  RunningLamps,
+  Shown,
+} from '../runtime/district/lamp-driver/run-lamp-driver.ts';
 export { runLamps } from '../runtime/district/lamp-driver/run-lamp-driver.ts';
+export { printLine } from '../runtime/io/live-output.ts';
 
 // Simulation.
 
@@ -133,6 +137,8 @@ export type { SensorFrame } from '../protocol/cabinet/sensor-readings.ts';
 export type { BusEvent, Emitted, Fact } from '../protocol/cluster/event.ts';
 export type { Command, State } from '../protocol/cluster/log-commands.ts';
 export type { Message } from '../protocol/cluster/messages.ts';
+export type { Discovery, Timing } from '../protocol/cluster/timing.ts';
+export { discoveryDefault, lan } from '../protocol/cluster/timing.ts';
 export { checkDistrict } from '../protocol/district/check-district.ts';
 export { checkPlan } from '../protocol/district/check-intersection.ts';
 export type {
@@ -142,12 +148,10 @@ export type {
   Link,
   Stage,
 } from '../protocol/district/district.ts';
+export type { JournalLine } from '../protocol/district/journal/journal.ts';
 export type { Plan } from '../protocol/district/plan.ts';
 export { intersectionOf } from '../protocol/district/queries.ts';
 export type { District } from '../protocol/district/resolved-district.ts';
-export type { Discovery, Timing } from '../protocol/cluster/timing.ts';
-export { discoveryDefault, lan } from '../protocol/cluster/timing.ts';
-export type { JournalLine } from '../protocol/district/journal/journal.ts';
 export type { ExpectedChange, GroupForecast } from '../protocol/district/status/signal-forecast.ts';
 
 // Transports.

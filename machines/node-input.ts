@@ -1,8 +1,8 @@
 /** The input of a node's supervisor, and the parts of it that several child machines receive. */
 
+import type { Contract, Timing } from '../protocol/cluster/timing.ts';
 import type { Intersection, Link } from '../protocol/district/district.ts';
 import type { ConfiguredPlan } from '../protocol/district/plan.ts';
-import type { Contract, Timing } from '../protocol/cluster/timing.ts';
 import { replayLog } from './cluster/consensus/stored-log.ts';
 import type { AgreedDescription } from './district/description/description-choice.ts';
 import type { StoredOrders } from './district/orders/stored-orders.ts';

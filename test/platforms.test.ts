@@ -7,19 +7,19 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
-import { replacePrivateFilesSync } from '../platform/durable-file.ts';
-import { toEndpoint } from '../platform/local-socket.ts';
 import { readInvocation } from '../cli/options/invocation.ts';
 import { stopChild } from '../cli/up/child-process.ts';
 import { WarningCollector } from '../formats/sumo/warnings.ts';
+import { replacePrivateFilesSync } from '../platform/durable-file.ts';
+import { toEndpoint } from '../platform/local-socket.ts';
 import { completeCommands, suggestCommand } from '../protocol/suggested-command.ts';
+import { createHardware } from '../runtime/district/lamp-driver/lamp-hardware.ts';
 import {
   killShellCommand,
   quoteForShell,
   startShellCommand,
 } from '../runtime/io/child-processes.ts';
 import { formatLocalCommand } from '../runtime/io/local-command.ts';
-import { createHardware } from '../runtime/district/lamp-driver/lamp-hardware.ts';
 import { Multicast } from '../transport/sockets/multicast.ts';
 import { quickCrossing, temporaryFolder } from './cabinet/quick-district.ts';
 import { ROOT, readFolder } from './source-text.ts';

@@ -5,8 +5,8 @@ import type { BusEvent } from '../../protocol/cluster/event.ts';
 import { countExpectedNodes, intersectionOf, isShared } from '../../protocol/district/queries.ts';
 import { AlarmRunner } from '../alarm-list/alarm-runner.ts';
 import type { AlarmTracker } from '../alarm-list/alarm-tracker.ts';
-import { readPeerAddress, readQuorumStatus, readRosterView } from './roster-view.ts';
 import type { NodeWiring, ResolvedNodeOptions } from './node-wiring.ts';
+import { readPeerAddress, readQuorumStatus, readRosterView } from './roster-view.ts';
 
 export const connectWatchers = (
   wiring: NodeWiring,

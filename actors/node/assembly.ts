@@ -10,19 +10,19 @@ import { formatRetiredRejection } from '../../protocol/cluster/roster.ts';
 import { intersectionOf } from '../../protocol/district/queries.ts';
 import { Trace } from '../bus/causality.ts';
 import { realClock } from '../bus/clock.ts';
+import { connectDescription, withRunningDescription } from '../district/node/described-node.ts';
+import type { GreenwaveNode, NodeOptions, Reading } from '../district/node/node-types.ts';
+import { createStatusClient } from '../district/node/status-client.ts';
+import { createStatusResponder } from '../district/node/status-responder.ts';
+import { connectVerifier } from '../district/node/verifier-wiring.ts';
 import { createJournal } from '../district/observability/journal.ts';
 import { CommandSubmitter } from '../requests/command-submitter.ts';
 import { RequestClient } from '../requests/request-client.ts';
 import { findSigningProblem } from '../wire/command-signature.ts';
-import { connectDescription, withRunningDescription } from '../district/node/described-node.ts';
 import type { NodeKind } from './node-kind.ts';
 import { createLifecycle, reportFailures, watchForRestart } from './node-lifecycle.ts';
-import type { GreenwaveNode, NodeOptions, Reading } from '../district/node/node-types.ts';
 import { NodeWiring, type ResolvedNodeOptions } from './node-wiring.ts';
 import { serveState } from './state-responder.ts';
-import { createStatusClient } from '../district/node/status-client.ts';
-import { createStatusResponder } from '../district/node/status-responder.ts';
-import { connectVerifier } from '../district/node/verifier-wiring.ts';
 
 interface Parts {
   /** The machines to run in place of those of the kind, such as compiled copies. */

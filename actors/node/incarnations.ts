@@ -11,9 +11,9 @@ import {
 } from '../../machines/incarnations.ts';
 import { assert } from '../../protocol/assert.ts';
 import type { Clock } from '../bus/clock.ts';
-import type { Store } from '../io/storage.ts';
 import type { GreenwaveNode, NodeOptions } from '../district/node/node-types.ts';
 import { type SelectAdditions, watchUnstoredOrders } from '../district/node/unstored-orders.ts';
+import type { Store } from '../io/storage.ts';
 
 /** The state that is carried over when a node restarts as a new incarnation. */
 export interface PreviousIncarnation extends RestartCause {

@@ -5,9 +5,9 @@
  */
 import type { AnyActorRef } from 'xstate';
 import type { Clock } from '../bus/clock.ts';
+import type { GreenwaveNode, NodeOptions } from '../district/node/node-types.ts';
 import type { Store } from '../io/storage.ts';
 import type { PreviousIncarnation } from './incarnations.ts';
-import type { GreenwaveNode, NodeOptions } from '../district/node/node-types.ts';
 
 /** The clocks, the disk and the network of one member. */
 export interface MemberHost {

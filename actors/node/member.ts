@@ -1,9 +1,9 @@
 /** Creates a member of an application's cluster. It loads nothing of `machines/signals/`. */
 import { memberWatchers } from '../../machines/district/alarms/watchers.ts';
 import { memberMachine, memberMachines } from '../../machines/member.ts';
+import type { GreenwaveNode, NodeOptions } from '../district/node/node-types.ts';
 import { assemble } from './assembly.ts';
 import type { NodeKind } from './node-kind.ts';
-import type { GreenwaveNode, NodeOptions } from '../district/node/node-types.ts';
 
 const MEMBER: NodeKind = {
   supervisor: memberMachine,

@@ -18,19 +18,22 @@ import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { busActor, createBusQueue, createRoutingTable, type TimestampedEvent } from '../bus/bus.ts';
 import type { Trace } from '../bus/causality.ts';
 import type { Clock, Suspension } from '../bus/clock.ts';
-import { HostTime } from '../district/time/host-time.ts';
-import { MajorityClock } from '../district/time/majority-clock.ts';
-import { VERIFIED_MACHINES, type Verifier } from '../district/command-verification/command-verifier.ts';
+import {
+  VERIFIED_MACHINES,
+  type Verifier,
+} from '../district/command-verification/command-verifier.ts';
 import type { DriverSupport } from '../district/io/driver-support.ts';
 import { lampsActor, lampsEvents } from '../district/io/lamps.ts';
 import { noSensors, sensorsActor } from '../district/io/sensors.ts';
+import type { BusListener, GreenwaveNode, NodeOptions } from '../district/node/node-types.ts';
+import { HostTime } from '../district/time/host-time.ts';
+import { MajorityClock } from '../district/time/majority-clock.ts';
 import { storageActor, storageEvents } from '../io/storage.ts';
 import { clockActor } from '../io/wake-up-timers.ts';
 import { wireActor, wireEvents } from '../wire/wire.ts';
 import { createLogDescriber } from './log-description.ts';
 import { createNodeInput } from './node-input.ts';
 import type { NodeKind } from './node-kind.ts';
-import type { BusListener, GreenwaveNode, NodeOptions } from '../district/node/node-types.ts';
 
 /** A node's options, with default clocks filled in where the caller provided none. */
 export interface ResolvedNodeOptions extends NodeOptions {

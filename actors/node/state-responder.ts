@@ -6,8 +6,8 @@
 import { serialiseState } from '../../machines/cluster/consensus/catch-up.ts';
 import { CHUNK_CHARS_MAX } from '../../protocol/cluster/consensus-messages.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
-import { readRosterView } from './roster-view.ts';
 import type { NodeWiring } from './node-wiring.ts';
+import { readRosterView } from './roster-view.ts';
 
 export const serveState = (wiring: NodeWiring, id: string): void =>
   wiring.watch((emitted) => {

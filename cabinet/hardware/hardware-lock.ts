@@ -16,8 +16,8 @@ import { stat } from 'node:fs/promises';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { CabinetError, createInUseError } from '../host/address.ts';
 import { findLockOwner } from '../../platform/lock-owner.ts';
+import { CabinetError, createInUseError } from '../host/address.ts';
 
 /** Timeout for acquiring the locks. After this time the driver starts without them. */
 const LOCK_TIMEOUT_MS = 10_000;

@@ -4,11 +4,11 @@
  * lit. It is intended for authors of `Hardware` implementations and for installers.
  */
 
+import { hostClock } from '../../platform/host-clock.ts';
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { Group, Intersection } from '../../protocol/district/district.ts';
 import { messageOf } from '../../protocol/error-message.ts';
 import type { DriverClock } from '../host/driver-timer.ts';
-import { hostClock } from '../../platform/host-clock.ts';
 import {
   type Bulbs,
   bulbsFor,

@@ -7,10 +7,15 @@
  */
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { digestOf } from '../../protocol/digest.ts';
-import type { Discovery } from '../../protocol/cluster/timing.ts';
-import { connectLocal, hasSocketFiles, type SocketAddress, toEndpoint } from '../../platform/local-socket.ts';
+import {
+  connectLocal,
+  hasSocketFiles,
+  type SocketAddress,
+  toEndpoint,
+} from '../../platform/local-socket.ts';
 import { createRuntimeFolder, locateRuntimeFolder } from '../../platform/private-folder.ts';
+import type { Discovery } from '../../protocol/cluster/timing.ts';
+import { digestOf } from '../../protocol/digest.ts';
 
 /**
  * Maximum length of a socket path in bytes, without the terminating NUL of `sockaddr_un`: on every

@@ -12,6 +12,13 @@ import { lstat, mkdir, rename, unlink } from 'node:fs/promises';
 import type { Server } from 'node:net';
 import { dirname } from 'node:path';
 import {
+  connectLocal,
+  hasSocketFiles,
+  type SocketAddress,
+  toNetAddress,
+} from '../../platform/local-socket.ts';
+import { PRIVATE_FOLDER_MODE } from '../../platform/private-folder.ts';
+import {
   parseLineFromDriver,
   serialiseLampLine,
 } from '../../protocol/cabinet/lamp-driver-lines.ts';
@@ -23,8 +30,6 @@ import {
   validateSocketPath,
 } from './address.ts';
 import { readSocketLines } from './lines.ts';
-import { connectLocal, hasSocketFiles, type SocketAddress, toNetAddress } from '../../platform/local-socket.ts';
-import { PRIVATE_FOLDER_MODE } from '../../platform/private-folder.ts';
 
 /** Default interval between checks that the socket file still exists. */
 const POLL_INTERVAL_MS = 2_000;

@@ -3,8 +3,8 @@
  * alarm is active records the operator's name until the alarm clears.
  */
 
-import { formatNames } from '../../protocol/district/status/alarm-rows.ts';
 import { toAuditName } from '../../protocol/cluster/audit.ts';
+import { formatNames } from '../../protocol/district/status/alarm-rows.ts';
 import { acknowledgeAlarms } from '../../runtime/district/operator/alarm-acknowledgement.ts';
 import { ClusterCommand } from '../options/cluster-command.ts';
 import { withDistrictAction } from '../options/district-action.ts';

@@ -7,9 +7,12 @@ import { createFlashOrderCommand } from '../../protocol/district/alarms/alarm-ad
 import { findChangeRefusal } from '../../runtime/district/files/district-check.ts';
 import { readDistrictFile } from '../../runtime/district/files/district-file.ts';
 import { selectIntersections } from '../../runtime/district/files/intersection-selection.ts';
-import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { changeIntersection, proposeChange } from '../../runtime/district/operator/intersection-change.ts';
+import {
+  changeIntersection,
+  proposeChange,
+} from '../../runtime/district/operator/intersection-change.ts';
 import type { JoinOptions } from '../../runtime/district/operator/observer.ts';
+import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { ClusterCommand, nameDistrictSource } from '../options/cluster-command.ts';
 import { readDistrictState, runInDistrict } from '../options/district-connection.ts';
 import { UNKNOWN_OUTCOME } from '../options/documented-command.ts';

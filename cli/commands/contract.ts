@@ -5,8 +5,6 @@
  */
 
 import type { NatsOptions } from '../../gateways/city/client/connection.ts';
-import { OperatorError } from '../../runtime/files/operator-error.ts';
-import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import {
   type ContractStep,
   changeContract,
@@ -14,8 +12,13 @@ import {
   withdrawContract,
 } from '../../runtime/district/operator/contract-change.ts';
 import { readContract } from '../../runtime/district/operator/contract-file.ts';
-import { connectDirectly, type DistrictSession } from '../../runtime/district/operator/district-session.ts';
+import {
+  connectDirectly,
+  type DistrictSession,
+} from '../../runtime/district/operator/district-session.ts';
 import type { Observer } from '../../runtime/district/operator/observer.ts';
+import { OperatorError } from '../../runtime/files/operator-error.ts';
+import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import { ClusterCommand } from '../options/cluster-command.ts';
 import { byOption, findUserName } from '../options/district-connection.ts';
 import { UNKNOWN_OUTCOME, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';

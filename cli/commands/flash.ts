@@ -3,9 +3,12 @@
 import { cabinetSocket } from '../../cabinet/host/address.ts';
 import type { Invocation } from '../../protocol/suggested-command.ts';
 import { selectIntersections } from '../../runtime/district/files/intersection-selection.ts';
+import {
+  type CabinetFlashResult,
+  flashAtCabinet,
+} from '../../runtime/district/operator/cabinet-flash.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { formatLocalCommand } from '../../runtime/io/local-command.ts';
-import { type CabinetFlashResult, flashAtCabinet } from '../../runtime/district/operator/cabinet-flash.ts';
 import { ClusterCommand, nameDistrictSource } from '../options/cluster-command.ts';
 import { readInvocation } from '../options/invocation.ts';
 import { runOperatorCommand } from '../options/operator-command.ts';

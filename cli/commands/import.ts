@@ -29,8 +29,14 @@ import {
   INTERSECTIONS_MAX,
 } from '../../protocol/district/district.ts';
 import { parseDuration } from '../../protocol/time-span.ts';
-import { formatDistrict, formatDistrictChunks } from '../../runtime/district/files/district-text.ts';
-import { relativeSchemaPath, toDistrictOutput } from '../../runtime/district/files/district-writer.ts';
+import {
+  formatDistrict,
+  formatDistrictChunks,
+} from '../../runtime/district/files/district-text.ts';
+import {
+  relativeSchemaPath,
+  toDistrictOutput,
+} from '../../runtime/district/files/district-writer.ts';
 import { parseBytes } from '../../runtime/files/json-text.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { type ForceOption, writeOutputFiles } from '../../runtime/files/output-file.ts';

@@ -3,11 +3,11 @@
  * that were started with `--inspect`.
  */
 
-import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { INSPECTOR_PORT } from '../../runtime/district/inspector-client.ts';
+import { listFeedSockets } from '../../runtime/district/live-feed/feed-address.ts';
+import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { createLivePrinter } from '../../runtime/io/live-output.ts';
 import { waitForStopSignal } from '../../runtime/io/process-io.ts';
-import { listFeedSockets } from '../../runtime/district/live-feed/feed-address.ts';
 import type { Selection } from '../../visualizer/inspector/local-nodes.ts';
 import { selectFrame } from '../../visualizer/inspector/page.ts';
 import type { InspectorEvent } from '../../visualizer/inspector/server.ts';

@@ -4,7 +4,10 @@
  */
 
 import { createKeys } from '../../runtime/district/keys/administration/shared-key-creation.ts';
-import { repairKeys, rotateKeys } from '../../runtime/district/keys/administration/shared-key-rotation.ts';
+import {
+  repairKeys,
+  rotateKeys,
+} from '../../runtime/district/keys/administration/shared-key-rotation.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { formatCreatedKeys, formatRotationResult } from '../output/key-text.ts';
 import { printOutput, printResult } from '../output/result.ts';

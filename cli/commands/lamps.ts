@@ -13,16 +13,6 @@ import { crashFolder, handleCrashes } from '../../runtime/district/crash-report.
 import { listObjections } from '../../runtime/district/files/district-check.ts';
 import { readDistrictFile } from '../../runtime/district/files/district-file.ts';
 import { selectIntersections } from '../../runtime/district/files/intersection-selection.ts';
-import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { makeFolder } from '../../runtime/files/system-errors.ts';
-import {
-  closeLog,
-  createLivePrinter,
-  liveJsonPrinter,
-  openLog,
-  printError,
-} from '../../runtime/io/live-output.ts';
-import { createPrinter, onLampStopSignal } from '../../runtime/io/process-io.ts';
 import {
   type DriverFiles,
   type DriverStartUp,
@@ -37,6 +27,16 @@ import {
 } from '../../runtime/district/lamp-driver/lamp-hardware.ts';
 import { raisePriority } from '../../runtime/district/lamp-driver/process-priority.ts';
 import { type RunningLamps, runLamps } from '../../runtime/district/lamp-driver/run-lamp-driver.ts';
+import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { makeFolder } from '../../runtime/files/system-errors.ts';
+import {
+  closeLog,
+  createLivePrinter,
+  liveJsonPrinter,
+  openLog,
+  printError,
+} from '../../runtime/io/live-output.ts';
+import { createPrinter, onLampStopSignal } from '../../runtime/io/process-io.ts';
 import { retryUntilAvailable } from '../../runtime/start-up-retry.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import {

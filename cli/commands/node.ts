@@ -2,20 +2,27 @@
 
 import { styleText } from 'node:util';
 import { Option } from 'commander';
-import type { Store } from '../../actors/io/storage.ts';
 import type { GreenwaveNode } from '../../actors/district/node/node.ts';
+import type { Store } from '../../actors/io/storage.ts';
 import { eventLogFolder, recordNode } from '../../gateways/event-recorder/cabinet-recorders.ts';
 import type { LampsShowing } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { intersectionOf, isShared, nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
-import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { crashFolder, handleCrashes } from '../../runtime/district/crash-report.ts';
+import { readStartUpDistrict } from '../../runtime/district/files/start-up-district.ts';
+import { runNode } from '../../runtime/district/host/run-node.ts';
+import { lampsAt } from '../../runtime/district/lamp-driver/lamp-driver-client.ts';
+import { findOrStartLampDriver } from '../../runtime/district/lamp-driver/lamp-driver-process.ts';
+import {
+  isStoredByNode,
+  seedSimulatedDriver,
+} from '../../runtime/district/lamp-driver/stored-description.ts';
+import { type DataOptions, selectDataFolder } from '../../runtime/district/store/default-store.ts';
 import { openFaultChannel } from '../../runtime/fault-injection.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { readStartUpDistrict } from '../../runtime/district/files/start-up-district.ts';
 import { latchFolder } from '../../runtime/files/state-folder.ts';
-import { runNode } from '../../runtime/district/host/run-node.ts';
 import type { RunNodeOptions } from '../../runtime/host/run-node-options.ts';
 import { requestStop } from '../../runtime/io/child-processes.ts';
 import {
@@ -27,15 +34,8 @@ import {
 } from '../../runtime/io/live-output.ts';
 import { onStopSignal } from '../../runtime/io/process-io.ts';
 import { waitForRelease } from '../../runtime/io/supervision.ts';
-import { lampsAt } from '../../runtime/district/lamp-driver/lamp-driver-client.ts';
-import { findOrStartLampDriver } from '../../runtime/district/lamp-driver/lamp-driver-process.ts';
-import {
-  isStoredByNode,
-  seedSimulatedDriver,
-} from '../../runtime/district/lamp-driver/stored-description.ts';
 import type { NetworkOptions } from '../../runtime/network-options.ts';
 import { retryUntilAvailable } from '../../runtime/start-up-retry.ts';
-import { type DataOptions, selectDataFolder } from '../../runtime/district/store/default-store.ts';
 import { dataOption, noDataOption } from '../options/data-options.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import {

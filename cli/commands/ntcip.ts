@@ -18,18 +18,21 @@ import type { DetectorLengths } from '../../gateways/ntcip/steering/sensor-frame
 import { assertMaySteer, findSteeringProblems } from '../../gateways/ntcip/steering-check.ts';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
 import type { NumberedIntersection } from '../../protocol/district/district.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import { type District, withDefaults } from '../../protocol/district/resolved-district.ts';
-import type { JournalLine } from '../../protocol/district/journal/journal.ts';
-import { relativeSchemaPath, toDistrictOutput } from '../../runtime/district/files/district-writer.ts';
+import {
+  relativeSchemaPath,
+  toDistrictOutput,
+} from '../../runtime/district/files/district-writer.ts';
 import { selectIntersections } from '../../runtime/district/files/intersection-selection.ts';
+import { readStartUpDistrict } from '../../runtime/district/files/start-up-district.ts';
+import { type DataOptions, selectDataFolder } from '../../runtime/district/store/default-store.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { writeOutputFiles } from '../../runtime/files/output-file.ts';
-import { readStartUpDistrict } from '../../runtime/district/files/start-up-district.ts';
 import type { RunNodeOptions } from '../../runtime/host/run-node-options.ts';
 import { createLivePrinter, liveJsonPrinter, printError } from '../../runtime/io/live-output.ts';
 import { onStopSignal } from '../../runtime/io/process-io.ts';
-import { type DataOptions, selectDataFolder } from '../../runtime/district/store/default-store.ts';
 import { dataOption, noDataOption } from '../options/data-options.ts';
 import { detectorLengthOption } from '../options/detector-length-option.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
@@ -204,7 +207,9 @@ interface Site {
 const readIntersection = async (file: string, options: Options): Promise<Site> => {
   const { district, fileProblem } = await readStartUpDistrict(file, async (read) => {
     if (!options.steer) return false;
-    const { isStoredByNode } = await import('../../runtime/district/lamp-driver/stored-description.ts');
+    const { isStoredByNode } = await import(
+      '../../runtime/district/lamp-driver/stored-description.ts'
+    );
     const [id = ''] = nodesOf(selectSite(file, read, options).intersection);
     return isStoredByNode({ district: read, id, data: selectDataFolder(options, read, id) });
   });

@@ -8,7 +8,6 @@ import type { NatsOptions } from '../../gateways/city/client/connection.ts';
 import { listCalls } from '../../protocol/district/log/calls.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { completeObstacle } from '../../protocol/district/status/obstacle.ts';
-import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import type { DistrictSession } from '../../runtime/district/operator/district-session.ts';
 import { activeOrders, type OrderSpec } from '../../runtime/district/operator/order-commands.ts';
 import {
@@ -18,6 +17,7 @@ import {
   measureClockOffsetMs,
 } from '../../runtime/district/operator/order-expiry.ts';
 import { submitOrder } from '../../runtime/district/operator/order-submission.ts';
+import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import { ClusterCommand } from '../options/cluster-command.ts';
 import { byOption, readDistrictState, runInDistrict } from '../options/district-connection.ts';
 import { UNKNOWN_OUTCOME, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';

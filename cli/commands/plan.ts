@@ -7,9 +7,6 @@
 import type { NatsOptions } from '../../gateways/city/client/connection.ts';
 import type { PlanChanges } from '../../machines/signals/coordination/plan-changes.ts';
 import { problemsError } from '../../runtime/district/files/district-file.ts';
-import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { printError } from '../../runtime/io/live-output.ts';
-import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import {
   adoptPlan,
   findUnconfirmed,
@@ -17,6 +14,9 @@ import {
 } from '../../runtime/district/operator/plan-adoption.ts';
 import { changePlan, releasePlan } from '../../runtime/district/operator/plan-change.ts';
 import { readPlanFile } from '../../runtime/district/operator/plan-file.ts';
+import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { printError } from '../../runtime/io/live-output.ts';
+import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import { ClusterCommand } from '../options/cluster-command.ts';
 import { byOption, runInDistrict } from '../options/district-connection.ts';
 import { UNKNOWN_OUTCOME, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';

@@ -8,12 +8,15 @@ import type { NatsOptions } from '../../gateways/city/client/connection.ts';
 import type { Stop } from '../../protocol/district/log/route.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { Obstacle } from '../../protocol/district/status/obstacle.ts';
-import { OperatorError } from '../../runtime/files/operator-error.ts';
-import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import { setCabinetInputs } from '../../runtime/district/operator/cabinet-input.ts';
 import { parseRoute, resolveLegs } from '../../runtime/district/operator/command-targets.ts';
 import { clearCalls } from '../../runtime/district/operator/preemption.ts';
-import { GREEN_TIMEOUT_MS, trackCalls } from '../../runtime/district/operator/preemption-tracking.ts';
+import {
+  GREEN_TIMEOUT_MS,
+  trackCalls,
+} from '../../runtime/district/operator/preemption-tracking.ts';
+import { OperatorError } from '../../runtime/files/operator-error.ts';
+import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import { ClusterCommand } from '../options/cluster-command.ts';
 import { awaitRegistration, byOption, runInDistrict } from '../options/district-connection.ts';
 import { UNKNOWN_OUTCOME, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';

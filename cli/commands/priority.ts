@@ -3,8 +3,8 @@
  * of the plan. The other signal groups are compensated for the lost time in the next cycle.
  */
 
-import { formatDuration } from '../../runtime/durations.ts';
 import { requestPriority } from '../../runtime/district/operator/transit-priority.ts';
+import { formatDuration } from '../../runtime/durations.ts';
 import { newStoreId } from '../../runtime/store/level-store.ts';
 import { ClusterCommand } from '../options/cluster-command.ts';
 import { withDistrictAction } from '../options/district-action.ts';

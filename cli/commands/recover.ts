@@ -7,11 +7,11 @@
 import { restoreOwnership } from '../../platform/file-owner.ts';
 import { intersectionOf } from '../../protocol/district/queries.ts';
 import { readDistrict } from '../../runtime/district/files/district-file.ts';
+import { locateDefaultStore } from '../../runtime/district/store/default-store.ts';
+import { recoverStore } from '../../runtime/district/store/recovery.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { loadOptionalKeyring } from '../../runtime/keys/keyring.ts';
-import { locateDefaultStore } from '../../runtime/district/store/default-store.ts';
 import { assertCanRecover } from '../../runtime/store/operator-key-pin.ts';
-import { recoverStore } from '../../runtime/district/store/recovery.ts';
 import { dataOption } from '../options/data-options.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { keyFileOption } from '../options/options.ts';

@@ -17,7 +17,10 @@ import { SynchroError } from '../../formats/synchro/utdf/tables.ts';
 import { encodeLike } from '../../formats/synchro/utdf/utdf-encoding.ts';
 import { writeVolumes } from '../../formats/synchro/volume-writer.ts';
 import type { DistrictFile } from '../../protocol/district/district.ts';
-import { relativeSchemaPath, toDistrictOutput } from '../../runtime/district/files/district-writer.ts';
+import {
+  relativeSchemaPath,
+  toDistrictOutput,
+} from '../../runtime/district/files/district-writer.ts';
 import { identifyFile } from '../../runtime/files/file-identity.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import {

@@ -4,18 +4,17 @@ import { Option } from 'commander';
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import type { Invocation } from '../../protocol/suggested-command.ts';
 import { isAdHoc } from '../../runtime/district/ad-hoc/district.ts';
-import { printError } from '../../runtime/io/live-output.ts';
-import { formatLocalCommand } from '../../runtime/io/local-command.ts';
 import {
   assertAdministrator,
   listRetiredKeys,
   revokeBoards,
 } from '../../runtime/district/keys/administration/administration.ts';
 import { KeyReports, KeySession } from '../../runtime/district/keys/administration/key-session.ts';
-import type { Keyring } from '../../runtime/keys/authentication/keyring.ts';
-import { loadKeyring } from '../../runtime/keys/keyring.ts';
 import type { Dispatch } from '../../runtime/district/operator/command-runner.ts';
-import { connectDirectly, type DistrictSession } from '../../runtime/district/operator/district-session.ts';
+import {
+  connectDirectly,
+  type DistrictSession,
+} from '../../runtime/district/operator/district-session.ts';
 import type { JoinOptions, Observer } from '../../runtime/district/operator/observer.ts';
 import {
   commitRetirement,
@@ -23,6 +22,10 @@ import {
   resolveRetirement,
   waitUntilInformed,
 } from '../../runtime/district/operator/retirement.ts';
+import { printError } from '../../runtime/io/live-output.ts';
+import { formatLocalCommand } from '../../runtime/io/local-command.ts';
+import type { Keyring } from '../../runtime/keys/authentication/keyring.ts';
+import { loadKeyring } from '../../runtime/keys/keyring.ts';
 import { ClusterCommand } from '../options/cluster-command.ts';
 import { byOption, findUserName, readDistrictState } from '../options/district-connection.ts';
 import { UNKNOWN_OUTCOME } from '../options/documented-command.ts';

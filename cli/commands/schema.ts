@@ -4,9 +4,9 @@
  */
 
 import { join } from 'node:path';
+import { buildSchemaFiles } from '../../runtime/district/files/schema-files.ts';
 import { assertUpToDate, writeFiles } from '../../runtime/files/generated-files.ts';
 import type { ForceOption } from '../../runtime/files/output-file.ts';
-import { buildSchemaFiles } from '../../runtime/district/files/schema-files.ts';
 import { makeFolder } from '../../runtime/files/system-errors.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { forceOption } from '../options/force-option.ts';

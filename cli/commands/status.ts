@@ -11,14 +11,17 @@ import type { District } from '../../protocol/district/resolved-district.ts';
 import { completeObstacle, formatObstacle } from '../../protocol/district/status/obstacle.ts';
 import { withAllAdHocNodes } from '../../runtime/district/ad-hoc/district.ts';
 import { shippedDistrict } from '../../runtime/district/files/district-file.ts';
+import { computeStatus, isIsolated } from '../../runtime/district/operator/district-status.ts';
+import { ReceivedStatuses } from '../../runtime/district/operator/received-statuses.ts';
+import { type Survey, surveyNodes } from '../../runtime/district/operator/status-survey.ts';
+import {
+  findRosterWarnings,
+  findStatusWarnings,
+} from '../../runtime/district/operator/status-warnings.ts';
 import { layOutText } from '../../runtime/io/text-layout.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import { multicastAdvice } from '../../runtime/multicast-advice.ts';
 import type { NetworkOptions } from '../../runtime/network-options.ts';
-import { computeStatus, isIsolated } from '../../runtime/district/operator/district-status.ts';
-import { ReceivedStatuses } from '../../runtime/district/operator/received-statuses.ts';
-import { type Survey, surveyNodes } from '../../runtime/district/operator/status-survey.ts';
-import { findRosterWarnings, findStatusWarnings } from '../../runtime/district/operator/status-warnings.ts';
 import { ClusterCommand } from '../options/cluster-command.ts';
 import { readInvocation } from '../options/invocation.ts';
 import { natsOptions } from '../options/nats-options.ts';

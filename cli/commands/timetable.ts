@@ -4,13 +4,13 @@
  */
 
 import { describeMissingTimeZone } from '../../protocol/district/time-zone.ts';
-import { formatDuration } from '../../runtime/durations.ts';
-import { OperatorError } from '../../runtime/files/operator-error.ts';
 import {
   AUTOMATIC_PLAN,
   formatTimetableRows,
   parseTimetable,
 } from '../../runtime/district/operator/timetable-rows.ts';
+import { formatDuration } from '../../runtime/durations.ts';
+import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { ClusterCommand } from '../options/cluster-command.ts';
 import { withDistrictAction } from '../options/district-action.ts';
 import { byOption } from '../options/district-connection.ts';

@@ -6,8 +6,8 @@
 
 import { Option } from 'commander';
 import { shippedDistrict } from '../../runtime/district/files/district-file.ts';
-import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { readStartUpDistrict } from '../../runtime/district/files/start-up-district.ts';
+import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import { warnIfInsecure } from '../../runtime/keys/insecure-warning.ts';
 import { loadKeyring } from '../../runtime/keys/keyring.ts';

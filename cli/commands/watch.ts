@@ -6,11 +6,11 @@
 
 import { styleText } from 'node:util';
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
+import { watchDistrict } from '../../runtime/district/operator/watch-district.ts';
 import { createLivePrinter, journalNotice, printError } from '../../runtime/io/live-output.ts';
 import { waitForStopSignal } from '../../runtime/io/process-io.ts';
 import { type KeyOptions, loadAndWatchKeyring } from '../../runtime/keys/keyring.ts';
 import type { NetworkOptions } from '../../runtime/network-options.ts';
-import { watchDistrict } from '../../runtime/district/operator/watch-district.ts';
 import { followLocalJournals } from '../../visualizer/server/local-journals.ts';
 import { servePage } from '../../visualizer/server/page-server.ts';
 import { PageStream } from '../../visualizer/server/page-stream.ts';

@@ -9,7 +9,6 @@ import type { NatsOptions } from '../../gateways/city/client/connection.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { completeObstacle, formatObstacle } from '../../protocol/district/status/obstacle.ts';
 import type { Invocation } from '../../protocol/suggested-command.ts';
-import { OperatorError, UnknownOutcomeError } from '../../runtime/files/operator-error.ts';
 import type { Dispatch, OperatorCommand } from '../../runtime/district/operator/command-runner.ts';
 import {
   connectDirectly,
@@ -18,6 +17,7 @@ import {
 } from '../../runtime/district/operator/district-session.ts';
 import type { JoinOptions } from '../../runtime/district/operator/observer.ts';
 import { isStartUpWait } from '../../runtime/district/operator/obstacles.ts';
+import { OperatorError, UnknownOutcomeError } from '../../runtime/files/operator-error.ts';
 import { readInvocation } from './invocation.ts';
 import {
   type CommandTexts,

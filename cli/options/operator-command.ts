@@ -4,17 +4,21 @@
  */
 
 import type { District } from '../../protocol/district/resolved-district.ts';
-import { completeObstacle, formatObstacle, type Obstacle } from '../../protocol/district/status/obstacle.ts';
+import {
+  completeObstacle,
+  formatObstacle,
+  type Obstacle,
+} from '../../protocol/district/status/obstacle.ts';
 import { completeCommands, type SuggestedCommand } from '../../protocol/suggested-command.ts';
-import { OperatorError, UnknownOutcomeError } from '../../runtime/files/operator-error.ts';
-import { printError } from '../../runtime/io/live-output.ts';
-import { formatLocalCommand } from '../../runtime/io/local-command.ts';
-import { createPrinter, onStopSignal } from '../../runtime/io/process-io.ts';
 import {
   type Link,
   type OperatorCommand,
   runCommand,
 } from '../../runtime/district/operator/command-runner.ts';
+import { OperatorError, UnknownOutcomeError } from '../../runtime/files/operator-error.ts';
+import { printError } from '../../runtime/io/live-output.ts';
+import { formatLocalCommand } from '../../runtime/io/local-command.ts';
+import { createPrinter, onStopSignal } from '../../runtime/io/process-io.ts';
 import { readInvocation } from './invocation.ts';
 
 export interface OutputOptions {

@@ -9,8 +9,8 @@ import { Argument, InvalidArgumentError, Option } from 'commander';
 import { validateSocketPath } from '../../cabinet/host/address.ts';
 import { shippedDistrict } from '../../runtime/district/files/district-file.ts';
 import { INSPECTOR_URL } from '../../runtime/district/inspector-client.ts';
-import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import type { LampsKind } from '../../runtime/district/lamp-driver/lamp-hardware.ts';
+import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import type { NetworkOptions } from '../../runtime/network-options.ts';
 import {
   type NodesPerIntersection,

@@ -4,8 +4,8 @@
  */
 
 import { extname } from 'node:path';
-import { OperatorError } from '../../runtime/files/operator-error.ts';
 import type { OrderSpec } from '../../runtime/district/operator/order-commands.ts';
+import { OperatorError } from '../../runtime/files/operator-error.ts';
 
 export interface OrderArguments {
   /** The target intersection, or undefined for all intersections. */

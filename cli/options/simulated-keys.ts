@@ -14,7 +14,10 @@ import {
   type GrantRequest,
   signSharedKeyRevocation,
 } from '../../runtime/district/keys/administration/key-issuing.ts';
-import { planRevocation, signRetirement } from '../../runtime/district/keys/administration/revocation.ts';
+import {
+  planRevocation,
+  signRetirement,
+} from '../../runtime/district/keys/administration/revocation.ts';
 import { type HolderKeySet, Keyring } from '../../runtime/keys/authentication/keyring.ts';
 import { importPrivateKey, type KeyPair, toKeyPair } from '../../runtime/keys/holders/key-pair.ts';
 import { signRecord } from '../../runtime/keys/holders/signed-record.ts';

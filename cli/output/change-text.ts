@@ -1,5 +1,8 @@
 /** Formats the output of `greenwave change`. */
-import type { ChangeProposal, ChangeResult } from '../../runtime/district/operator/intersection-change.ts';
+import type {
+  ChangeProposal,
+  ChangeResult,
+} from '../../runtime/district/operator/intersection-change.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 
 export const formatChangeProposal = (proposal: ChangeProposal): string => {

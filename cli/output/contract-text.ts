@@ -1,8 +1,11 @@
 /** Formats the progress and the result of `greenwave contract`. */
 
+import type {
+  ContractResult,
+  ContractStep,
+} from '../../runtime/district/operator/contract-change.ts';
 import { formatDuration } from '../../runtime/durations.ts';
 import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
-import type { ContractResult, ContractStep } from '../../runtime/district/operator/contract-change.ts';
 import { formatNodeTimes, formatOptionalDuration } from './node-times.ts';
 
 const formatOutcome = ({ outcome, changes, nodes }: ContractResult): string => {

@@ -4,7 +4,10 @@ import type { Revocation } from '../../runtime/district/keys/administration/admi
 import type { Confirmation } from '../../runtime/district/keys/administration/confirmation.ts';
 import { labelOf } from '../../runtime/district/keys/administration/holder-names.ts';
 import type { IssuedKey } from '../../runtime/district/keys/administration/key-issuing.ts';
-import type { Disabling, Migration } from '../../runtime/district/keys/administration/key-migration.ts';
+import type {
+  Disabling,
+  Migration,
+} from '../../runtime/district/keys/administration/key-migration.ts';
 import { listRevocationWarnings } from './holder-text.ts';
 
 export type Outcome = 'done' | 'pending' | 'dry run';

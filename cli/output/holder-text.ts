@@ -4,17 +4,20 @@ import { removeControlCharacters } from '../../protocol/cluster/audit.ts';
 import type { Holder } from '../../protocol/cluster/key-records.ts';
 import { type OperatorLimits, PERMISSIONS } from '../../protocol/cluster/operator-limits.ts';
 import type { Invocation } from '../../protocol/suggested-command.ts';
-import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
-import { formatLocalCommand } from '../../runtime/io/local-command.ts';
 import type {
   Addition,
   Listing,
   Revocation,
 } from '../../runtime/district/keys/administration/administration.ts';
-import type { Confirmation, Party } from '../../runtime/district/keys/administration/confirmation.ts';
+import type {
+  Confirmation,
+  Party,
+} from '../../runtime/district/keys/administration/confirmation.ts';
 import { labelOf } from '../../runtime/district/keys/administration/holder-names.ts';
 import type { IssuedKey } from '../../runtime/district/keys/administration/key-issuing.ts';
 import type { SignedCommandSummary } from '../../runtime/district/keys/administration/revocation.ts';
+import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
+import { formatLocalCommand } from '../../runtime/io/local-command.ts';
 import { keyIdOf } from '../../runtime/keys/holders/key-pair.ts';
 import { formatTimestamp } from './orders-table.ts';
 

@@ -5,9 +5,12 @@ import { formatProblemPath } from '../../protocol/assert.ts';
 import type { DistrictFile } from '../../protocol/district/district.ts';
 import { markFreeIntersections, type Plan, summariseCycle } from '../../protocol/district/plan.ts';
 import { listReviewPoints } from '../../protocol/district/review-points.ts';
+import {
+  AUTOMATIC_PLAN,
+  formatTimetableRows,
+} from '../../runtime/district/operator/timetable-rows.ts';
 import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
 import { columnsOf } from '../../runtime/io/fitted-text.ts';
-import { AUTOMATIC_PLAN, formatTimetableRows } from '../../runtime/district/operator/timetable-rows.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 import { formatDetectorLengths } from './detector-length-text.ts';
 import type { LocatedTimingWarning } from './timing-warning-text.ts';

@@ -3,13 +3,13 @@
  */
 
 import { type InspectColor, styleText } from 'node:util';
-import { hostTimestamp } from '../../platform/host-clock.ts';
 import type { Report } from '../../cabinet/server.ts';
+import { hostTimestamp } from '../../platform/host-clock.ts';
 import { LAMP_NAMES, type Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
-import { printError } from '../../runtime/io/live-output.ts';
 import type { LampsKind } from '../../runtime/district/lamp-driver/lamp-hardware.ts';
 import type { Shown } from '../../runtime/district/lamp-driver/run-lamp-driver.ts';
+import { printError } from '../../runtime/io/live-output.ts';
 import { formatLogTime } from './journal-text.ts';
 import { createQuietFilter } from './quiet-filter.ts';
 

@@ -1,8 +1,14 @@
 /** Formats the output of `greenwave key migrate` and `key disable-shared`. */
 import { removeControlCharacters } from '../../protocol/cluster/audit.ts';
 import { labelOf } from '../../runtime/district/keys/administration/holder-names.ts';
-import type { Candidate, Verdict } from '../../runtime/district/keys/administration/key-announcements.ts';
-import type { Disabling, Migration } from '../../runtime/district/keys/administration/key-migration.ts';
+import type {
+  Candidate,
+  Verdict,
+} from '../../runtime/district/keys/administration/key-announcements.ts';
+import type {
+  Disabling,
+  Migration,
+} from '../../runtime/district/keys/administration/key-migration.ts';
 import type { Outcome } from './holder-json.ts';
 import {
   formatCommandSummary,

@@ -10,9 +10,12 @@ import {
 } from '../../protocol/district/log/order-text.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { Obstacle } from '../../protocol/district/status/obstacle.ts';
-import { formatDuration } from '../../runtime/durations.ts';
 import { isForcing } from '../../runtime/district/operator/order-commands.ts';
-import type { OrderResult, PendingReason } from '../../runtime/district/operator/order-submission.ts';
+import type {
+  OrderResult,
+  PendingReason,
+} from '../../runtime/district/operator/order-submission.ts';
+import { formatDuration } from '../../runtime/durations.ts';
 import { formatCalls, formatObstacles } from './obstacle-text.ts';
 import { formatExpiry, formatOrdersTable } from './orders-table.ts';
 

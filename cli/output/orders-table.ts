@@ -4,9 +4,9 @@ import { createLocalTimeConverter } from '../../actors/bus/clock.ts';
 import { withSuspended } from '../../machines/district/commands/overrides.ts';
 import { formatAuthor } from '../../protocol/cluster/audit.ts';
 import { formatOverride } from '../../protocol/district/log/order-text.ts';
-import { formatTable } from '../../runtime/io/fitted-table.ts';
 import type { ReportedOrder } from '../../runtime/district/operator/district-status.ts';
 import { formatTimeOfDay } from '../../runtime/district/operator/timetable-rows.ts';
+import { formatTable } from '../../runtime/io/fitted-table.ts';
 
 export const formatOrdersTable = (
   orders: readonly ReportedOrder[],

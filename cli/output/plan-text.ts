@@ -1,10 +1,10 @@
 /** Formats the results of `greenwave plan`. */
 
 import { formatUncoordinated } from '../../protocol/district/schedule-status.ts';
-import { formatDuration } from '../../runtime/durations.ts';
-import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
 import { findUnconfirmed, type PlanResult } from '../../runtime/district/operator/plan-adoption.ts';
 import type { PlanReleaseResult } from '../../runtime/district/operator/plan-change.ts';
+import { formatDuration } from '../../runtime/durations.ts';
+import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
 import { formatNodeTimes, formatOptionalDuration } from './node-times.ts';
 
 export const formatPlanCommit = (

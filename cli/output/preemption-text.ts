@@ -4,13 +4,13 @@ import { formatAuthor } from '../../protocol/cluster/audit.ts';
 import type { Stop } from '../../protocol/district/log/route.ts';
 import { isShared } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
+import type { LocalCall } from '../../runtime/district/operator/cabinet-input.ts';
+import type { ClearedCall } from '../../runtime/district/operator/preemption.ts';
+import type { CallOutcome } from '../../runtime/district/operator/preemption-tracking.ts';
 import { formatDuration } from '../../runtime/durations.ts';
 import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
 import { columnsOf } from '../../runtime/io/fitted-text.ts';
 import type { StreamName } from '../../runtime/io/text-layout.ts';
-import type { LocalCall } from '../../runtime/district/operator/cabinet-input.ts';
-import type { ClearedCall } from '../../runtime/district/operator/preemption.ts';
-import type { CallOutcome } from '../../runtime/district/operator/preemption-tracking.ts';
 import { formatOptionalDuration } from './node-times.ts';
 
 export const formatCallCommit = (call: CallOutcome): string => {

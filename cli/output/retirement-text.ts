@@ -2,9 +2,12 @@
 
 import { formatOverride } from '../../protocol/district/log/order-text.ts';
 import type { Invocation } from '../../protocol/suggested-command.ts';
-import { formatLocalCommand } from '../../runtime/io/local-command.ts';
 import type { RetiredKeys } from '../../runtime/district/keys/administration/administration.ts';
-import type { RetirementEffect, RetirementResult } from '../../runtime/district/operator/retirement.ts';
+import type {
+  RetirementEffect,
+  RetirementResult,
+} from '../../runtime/district/operator/retirement.ts';
+import { formatLocalCommand } from '../../runtime/io/local-command.ts';
 import { formatConfirmation, SHARED_KEYS_WARNING } from './holder-text.ts';
 
 export type RetirementReport = RetirementEffect &

@@ -1,22 +1,21 @@
 /** Formats the output of `greenwave status`. */
 
 import { styleText } from 'node:util';
-import { formatNames, isPeerAlarm, isUrgent } from '../../protocol/district/status/alarm-rows.ts';
-import { summariseAlarms } from '../../protocol/district/alarms/alarm-summary.ts';
 import { nameRole } from '../../protocol/cluster/raft-names.ts';
+import { summariseAlarms } from '../../protocol/district/alarms/alarm-summary.ts';
 import {
   STATUS_FIELD_NAMES,
   type StatusField,
   statusFields,
 } from '../../protocol/district/events/status-fields.ts';
-import { formatMode, type ModeReason } from '../../protocol/district/status/control-mode.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
+import { formatNames, isPeerAlarm, isUrgent } from '../../protocol/district/status/alarm-rows.ts';
+import { formatMode, type ModeReason } from '../../protocol/district/status/control-mode.ts';
 import { formatObstacle, type Obstacle } from '../../protocol/district/status/obstacle.ts';
-import { formatVoters } from '../../protocol/quorum-status.ts';
 import { formatExclusion } from '../../protocol/district/status/retiming-exclusion.ts';
+import { formatVoters } from '../../protocol/quorum-status.ts';
 import type { Invocation } from '../../protocol/suggested-command.ts';
-import { formatTable } from '../../runtime/io/fitted-table.ts';
 import type {
   ClusterStatus,
   DistrictStatus,
@@ -24,6 +23,7 @@ import type {
   NodeStatus,
   ReportedOrder,
 } from '../../runtime/district/operator/district-status.ts';
+import { formatTable } from '../../runtime/io/fitted-table.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 import { extractStreets, formatIntersection } from '../../visualizer/model/district-view.ts';
 import { formatLogTime } from './journal-text.ts';

@@ -1,5 +1,8 @@
 /** Formats the predicted times at which the signal groups of an intersection turn green. */
-import { formatExpectedChange, type GroupForecast } from '../../protocol/district/status/signal-forecast.ts';
+import {
+  formatExpectedChange,
+  type GroupForecast,
+} from '../../protocol/district/status/signal-forecast.ts';
 
 /**
  * Lists the signal groups that are waiting for green, ordered by predicted waiting time, shortest

@@ -8,8 +8,8 @@ import { followsPlan } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { listScheduledPlans, resolveSchedule } from '../../protocol/district/schedule.ts';
 import { formatUncoordinated, listUncoordinated } from '../../protocol/district/schedule-status.ts';
-import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
 import { formatTimetableRows } from '../../runtime/district/operator/timetable-rows.ts';
+import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
 
 /** Returns the result of `--json`, and the text. */
 export const describeTimetable = (state: State, district: District) => {

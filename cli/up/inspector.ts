@@ -1,9 +1,9 @@
 /** The inspector server that `greenwave up --with-inspector` runs beside the district. */
 
 import { nodesOf } from '../../protocol/district/queries.ts';
-import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { INSPECTOR_PORT } from '../../runtime/district/inspector-client.ts';
 import { feedSocket } from '../../runtime/district/live-feed/feed-address.ts';
+import { OperatorError } from '../../runtime/files/operator-error.ts';
 import type { Selection } from '../../visualizer/inspector/local-nodes.ts';
 import { selectFrame } from '../../visualizer/inspector/page.ts';
 import { startLocalInspector } from '../../visualizer/server/local-inspector.ts';

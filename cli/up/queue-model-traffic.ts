@@ -3,8 +3,9 @@
  * time, on the monotonic clock. Vehicles obey the lamp states that the lamp driver reports. Nodes
  * read the simulated sensors from a socket, as they would read real sensors.
  */
-import type { District } from '../../protocol/district/resolved-district.ts';
+
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import { SensorSockets } from '../../runtime/district/sockets/sensor-socket.ts';
 import { faultNotes } from '../../simulation/district/fault-notes.ts';
 import { createRandom } from '../../simulation/district/random.ts';

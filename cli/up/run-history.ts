@@ -4,9 +4,9 @@
  * like the end of a process, and only the other lines of that kind are errors.
  */
 import { describeFallbackStart } from '../../cabinet/fallback-report.ts';
-import type { District } from '../../protocol/district/resolved-district.ts';
 import type { InjectedFault } from '../../protocol/district/journal/injected-fault.ts';
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import { type ChildExit, isGracefulExit } from './child-process.ts';
 
 /** Maximum number of different errors that are kept. Further ones are only counted. */

@@ -13,7 +13,9 @@ const listNodes = (district: District, data: string) =>
 /** True if the store of every node holds the description that `district` gives it. */
 export const isStoredByAll = async (district: District, data?: string): Promise<boolean> => {
   if (data === undefined) return false;
-  const { isStoredByNode } = await import('../../runtime/district/lamp-driver/stored-description.ts');
+  const { isStoredByNode } = await import(
+    '../../runtime/district/lamp-driver/stored-description.ts'
+  );
   for (const node of listNodes(district, data)) if (!(await isStoredByNode(node))) return false;
   return true;
 };

@@ -4,8 +4,9 @@
  * roads. A vehicle with no signal ahead, or one that is farther from it than the road is long, is
  * left out.
  */
-import type { District } from '../../protocol/district/resolved-district.ts';
+
 import type { RoadsRecord } from '../../protocol/district/journal/traffic-lines.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import { describeRoads } from '../../simulation/traffic/district-traffic.ts';
 import type { Lane, RoadNetwork } from '../../simulation/traffic/road-network.ts';
 import { buildRoadNetwork } from '../../simulation/traffic/roads.ts';

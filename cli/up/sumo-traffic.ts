@@ -27,15 +27,15 @@ import { compareStreets } from '../../formats/sumo/match/street-differences.ts';
 import { asOperatorError } from '../../formats/sumo/operator-errors.ts';
 import { readScenario, type SumoScenario } from '../../formats/sumo/scenario.ts';
 import type { Reading, Readings } from '../../protocol/cabinet/sensor-readings.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { messageOf } from '../../protocol/error-message.ts';
-import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import type { Invocation } from '../../protocol/suggested-command.ts';
 import { readDistrictFile } from '../../runtime/district/files/district-file.ts';
 import { formatDistrict } from '../../runtime/district/files/district-text.ts';
+import { SensorSockets } from '../../runtime/district/sockets/sensor-socket.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import { suggestLocalCommand } from '../../runtime/io/local-command.ts';
-import { SensorSockets } from '../../runtime/district/sockets/sensor-socket.ts';
 import {
   stampTrafficLine,
   VEHICLES_PER_INTERVAL_STEP,

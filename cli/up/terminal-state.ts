@@ -10,15 +10,15 @@ import {
   createSafetyChecker,
   type SafetyViolation,
 } from '../../protocol/cabinet/lamp-safety-checker.ts';
-import type { AlarmRow } from '../../protocol/district/alarms/alarm-summary.ts';
 import type { Fact } from '../../protocol/cluster/event.ts';
+import type { AlarmRow } from '../../protocol/district/alarms/alarm-summary.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
-import { withLabels } from '../../protocol/district/numbers.ts';
-import { nodesOf } from '../../protocol/district/queries.ts';
-import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import type { TrafficRecord } from '../../protocol/district/journal/traffic-lines.ts';
 import { createWaitingLimitChecker } from '../../protocol/district/journal/waiting-limit-checker.ts';
+import { withLabels } from '../../protocol/district/numbers.ts';
+import { nodesOf } from '../../protocol/district/queries.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import { listAlarmRows } from '../../visualizer/model/alarm-rows.ts';
 import { applyLine } from '../../visualizer/model/apply-line.ts';
 import {

@@ -1,8 +1,9 @@
 /**
  * The common output of all importers: a district file with default timing, and a list of warnings.
  */
-import { type DistrictFile, INTERSECTIONS_MAX } from '../../protocol/district/district.ts';
+
 import { discoveryDefault, lan } from '../../protocol/cluster/timing.ts';
+import { type DistrictFile, INTERSECTIONS_MAX } from '../../protocol/district/district.ts';
 
 /**
  * A warning from an import or export. The `place` field, which also appears in JSON output,

@@ -6,9 +6,10 @@
  * An alarm ends only when its node says so or has left the district. The alarms of a node that is
  * merely unreachable are unknown, and remain as last reported.
  */
-import { listAlarmChanges } from '../../protocol/district/status/alarm-reports.ts';
+
 import type { Alarm, DistrictAlarm } from '../../protocol/alarms.ts';
 import type { InboundMessageOf } from '../../protocol/cluster/event.ts';
+import { listAlarmChanges } from '../../protocol/district/status/alarm-reports.ts';
 import { alarmToEvent, type ReportHeader } from './district-report.ts';
 import type { CityEvent } from './messages.ts';
 

@@ -3,15 +3,16 @@
  * for each change. All of them are derived from an observer's state, so they cause no extra work
  * for the nodes.
  */
-import { formatAlarm } from '../../protocol/district/status/alarm-rows.ts';
+
 import type { DistrictAlarm } from '../../protocol/alarms.ts';
 import { formatAuthor } from '../../protocol/cluster/audit.ts';
 import { formatLogCommand, isOperatorCommand } from '../../protocol/cluster/command-traits.ts';
-import { planOf } from '../../protocol/district/log/free-plans.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
+import { planOf } from '../../protocol/district/log/free-plans.ts';
 import { markFreeIntersections, summariseCycle } from '../../protocol/district/plan.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
+import { formatAlarm } from '../../protocol/district/status/alarm-rows.ts';
 import {
   type CityEvent,
   type DistrictMap,

@@ -5,8 +5,8 @@
 import { cabinetSocket, isListening, sensorSocket } from '../../cabinet/host/address.ts';
 import { hostClock } from '../../platform/host-clock.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
-import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { SensorSockets } from '../../runtime/district/sockets/sensor-socket.ts';
+import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { Contacts } from './contacts.ts';
 import { FrameBuilder, findFailure } from './frame-builder.ts';
 import { Channel, type Edge, type Failure } from './sources/channel.ts';

@@ -19,10 +19,10 @@ import type { Events, PhasesInput } from '../../machines/signals/signal-control/
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
-import { planOf } from '../../protocol/district/log/free-plans.ts';
-import type { ModeReport } from '../../protocol/district/status/control-mode.ts';
 import { digestOf } from '../../protocol/digest.ts';
+import { planOf } from '../../protocol/district/log/free-plans.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
+import type { ModeReport } from '../../protocol/district/status/control-mode.ts';
 import type { DistrictInputs } from './steering/steering.ts';
 import type { ControlMode } from './steering/steering-loop.ts';
 

@@ -6,10 +6,10 @@
 import { existsSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { cabinetSocket, forecastSocket, statusSocket } from '../../cabinet/host/address.ts';
-import { hostClock } from '../../platform/host-clock.ts';
 import { readSocketLines } from '../../cabinet/host/lines.ts';
-import { connectLocal } from '../../platform/local-socket.ts';
 import { DriverSubscription } from '../../cabinet/subscription.ts';
+import { hostClock } from '../../platform/host-clock.ts';
+import { connectLocal } from '../../platform/local-socket.ts';
 import type { LineFromDriver } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import { type ForecastLine, parseForecastLine } from '../../protocol/cabinet/state-forecast.ts';
 import type { Intersection } from '../../protocol/district/district.ts';

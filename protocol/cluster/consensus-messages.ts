@@ -1,5 +1,6 @@
 /** The messages of Raft, of read leases and of the cluster time. */
 
+import { ORDERS_MAX } from '../district/log/operator-orders.ts';
 import { count, Type } from '../schema.ts';
 import { command, digest, milliseconds, text } from './event-fields.ts';
 import { entrySchema, nameSchema } from './log-commands.ts';
@@ -12,7 +13,6 @@ import {
   store,
   term,
 } from './message-definition.ts';
-import { ORDERS_MAX } from '../district/log/operator-orders.ts';
 import { batchSchema } from './replicated-actor.ts';
 import { localClockSchema } from './time-base.ts';
 

@@ -14,11 +14,11 @@
  */
 
 import type { Intersection } from '../district/district.ts';
+import { DESCRIPTION_FEATURES } from '../district/log/description-features.ts';
 import { formatList } from '../list-text.ts';
 import { CABINET_FEATURES, type CabinetNeed } from './command-definition.ts';
 import { listMemberFeatures, traitsOf } from './command-traits.ts';
 import { decodeCommand } from './decoded-command.ts';
-import { DESCRIPTION_FEATURES } from '../district/log/description-features.ts';
 import type { Command, CommandRecord, Entry, Member, State } from './log-commands.ts';
 import { isOutdatedNode, listMissingFeatures, REQUIRED_FEATURES } from './required-features.ts';
 import { isVacant } from './roster.ts';

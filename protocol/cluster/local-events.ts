@@ -5,20 +5,20 @@
 import { lampSchema } from '../cabinet/lamp.ts';
 import { driverScheduleSchema, fallbackCycleSchema } from '../cabinet/lamp-driver-lines.ts';
 import { SENSING, SENSOR_FAULTS, sensorFrameFields } from '../cabinet/sensor-readings.ts';
-import { modeReportSchema } from '../district/status/control-mode.ts';
 import { CONTROLS, intersectionSchema } from '../district/district.ts';
 import { detectorAssignmentSchema } from '../district/lane.ts';
+import { orderSchema } from '../district/log/operator-orders.ts';
 import { configuredPlanSchema, planSchema } from '../district/plan.ts';
-import { timingSchema } from './timing.ts';
+import { modeReportSchema } from '../district/status/control-mode.ts';
 import { terminationSchema } from '../district/status/green-reasons.ts';
 import { count, recordOf, type TProperties, Type } from '../schema.ts';
 import { addressFields, command, digest, flowFields, milliseconds, text } from './event-fields.ts';
 import { hashSchema, keyStatusSchema } from './key-records.ts';
 import { nameSchema, stateSchema, voterSchema } from './log-commands.ts';
 import { topologySchema } from './membership-messages.ts';
-import { orderSchema } from '../district/log/operator-orders.ts';
 import { leaderLossCodeSchema, suspicionCodeSchema } from './reason-codes.ts';
 import { localClockSchema, timeSourceSchema } from './time-base.ts';
+import { timingSchema } from './timing.ts';
 
 const peer = nameSchema;
 const reason = text;

@@ -10,20 +10,12 @@ import {
   intersectionSchema,
   linkSchema,
 } from '../district/district.ts';
-import { describeCycle, planSchema } from '../district/plan.ts';
-import { timetableSchema } from '../district/plan-timetable.ts';
-import { timingSchema } from './timing.ts';
-import { count, type Static, type TSchema, Type } from '../schema.ts';
-import { auditFields, HISTORY_MAX, historyEntrySchema } from './audit.ts';
-import type { CommandDefinition, OverloadedDefinition } from './command-definition.ts';
 import { freeIntersectionsSchema, planOf } from '../district/log/free-plans.ts';
 import {
   changeIdSchema,
   changeoverSchema,
   intersectionChangeSchema,
 } from '../district/log/intersection-change.ts';
-import { followsSchema, mergeRecordSchema, mergesSchema } from './merge-record.ts';
-import { WHOLE_DISTRICT } from './operator-limits.ts';
 import {
   ORDERS_MAX,
   orderEndFields,
@@ -46,7 +38,6 @@ import {
   type Write,
   writeSchema,
 } from '../district/log/registers.ts';
-import { actorStateSchema, receiptSchema } from './replicated-actor.ts';
 import {
   grantSchema,
   lastStageSchema,
@@ -55,6 +46,15 @@ import {
   timescaleFields,
   timescaleSchema,
 } from '../district/log/right-of-way.ts';
+import { describeCycle, planSchema } from '../district/plan.ts';
+import { timetableSchema } from '../district/plan-timetable.ts';
+import { count, type Static, type TSchema, Type } from '../schema.ts';
+import { auditFields, HISTORY_MAX, historyEntrySchema } from './audit.ts';
+import type { CommandDefinition, OverloadedDefinition } from './command-definition.ts';
+import { followsSchema, mergeRecordSchema, mergesSchema } from './merge-record.ts';
+import { WHOLE_DISTRICT } from './operator-limits.ts';
+import { actorStateSchema, receiptSchema } from './replicated-actor.ts';
+import { timingSchema } from './timing.ts';
 import { contractStateSchema, listTimingChanges } from './timing-change.ts';
 
 export const VOTERS_MAX = 7;

@@ -1,6 +1,5 @@
 /** The messages that maintain the membership list, and that bootstrap a cluster. */
 
-import { discoverySchema, timingSchema } from './timing.ts';
 import { count, type Static, Type } from '../schema.ts';
 import { addressFields, milliseconds } from './event-fields.ts';
 import { MEMBERS_MAX, nameSchema, VOTERS_MAX, voterSchema } from './log-commands.ts';
@@ -12,6 +11,7 @@ import {
   required,
   store,
 } from './message-definition.ts';
+import { discoverySchema, timingSchema } from './timing.ts';
 
 export const contractSchema = Type.Object({ timing: timingSchema, discovery: discoverySchema });
 

@@ -1,5 +1,8 @@
 /** Collects the messages that travel between nodes. Each is declared in the file of its topic. */
 
+import { signalMessages } from '../district/events/signal-messages.ts';
+import { startupMessages } from '../district/events/startup-messages.ts';
+import { statusMessages } from '../district/events/status-messages.ts';
 import type { Static } from '../schema.ts';
 import { announcement } from './announcement.ts';
 import { consensusMessages } from './consensus-messages.ts';
@@ -7,9 +10,6 @@ import { detectorMessages } from './detector-messages.ts';
 import { keyMessages } from './key-messages.ts';
 import { membershipMessages } from './membership-messages.ts';
 import { mergeMessages } from './merge-messages.ts';
-import { signalMessages } from '../district/events/signal-messages.ts';
-import { startupMessages } from '../district/events/startup-messages.ts';
-import { statusMessages } from '../district/events/status-messages.ts';
 
 export const messages = {
   ...keyMessages,

@@ -24,8 +24,8 @@
  */
 import type { Problem } from '../assert.ts';
 import { digestOf } from '../digest.ts';
-import { checkTiming, type Timing, timingSchema } from './timing.ts';
 import { type Static, Type } from '../schema.ts';
+import { checkTiming, type Timing, timingSchema } from './timing.ts';
 
 /**
  * Number of earlier cluster configurations that are still accepted, so that a node with an outdated

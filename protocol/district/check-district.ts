@@ -5,6 +5,7 @@
  */
 
 import type { Problem } from '../assert.ts';
+import { checkTiming, lan, type Timing } from '../cluster/timing.ts';
 import { type SchemaCheck, schemaCheck } from '../schema-check.ts';
 import { HOLIDAY, hoursConflict } from './calendar.ts';
 import { checkIntersection, checkPlan, type Path, type Report } from './check-intersection.ts';
@@ -29,7 +30,6 @@ import {
 import { nodesOf } from './queries.ts';
 import { type District, withDefaults } from './resolved-district.ts';
 import { checkTimeZone } from './time-zone.ts';
-import { checkTiming, lan, type Timing } from '../cluster/timing.ts';
 
 const districtValidator = schemaCheck(districtSchema);
 

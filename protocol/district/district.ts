@@ -4,12 +4,12 @@
  * `protocol/schema/district.json` for completion and validation of files that refer to it.
  */
 
+import { discoverySchema, timingSchema } from '../cluster/timing.ts';
 import { extendSchema, partialSchema, recordOf, type Static, Type } from '../schema.ts';
 import { laneSchema, numberedLaneSchema, numberField } from './lane.ts';
 import { INTERSECTION_NUMBER_MAX } from './number-limits.ts';
 import { holidaysField, numberedPlanSchema } from './plan.ts';
 import { configuredTimetableSchema } from './plan-timetable.ts';
-import { discoverySchema, timingSchema } from '../cluster/timing.ts';
 
 export const CONTROLS = ['fixed', 'actuated', 'coordinated', 'adaptive'] as const;
 export type Control = (typeof CONTROLS)[number];

@@ -4,11 +4,11 @@
  * here, without validation.
  */
 
+import { type Discovery, discoveryDefault, lan, type Timing } from '../cluster/timing.ts';
 import type { Border, DistrictFile, Intersection, Link, Numbered } from './district.ts';
 import { isNumbered, stripIntersectionLabels, stripPlanLabels } from './numbers.ts';
 import type { ConfiguredPlan } from './plan.ts';
 import type { Timetable } from './plan-timetable.ts';
-import { type Discovery, discoveryDefault, lan, type Timing } from '../cluster/timing.ts';
 
 /**
  * A validated district with all defaults filled in, as returned by `readDistrict` and

@@ -6,20 +6,20 @@
 import { type AnyActorRef, type InspectionEvent, type Observer, toObserver } from 'xstate';
 import { realClock } from '../../actors/bus/clock.ts';
 import type { OpenLamps } from '../../actors/district/io/lamps.ts';
+import type { GreenwaveNode } from '../../actors/district/node/node.ts';
 import type { Store } from '../../actors/io/storage.ts';
 import { createMember } from '../../actors/node/member.ts';
-import type { GreenwaveNode } from '../../actors/district/node/node.ts';
 import { replayLog } from '../../machines/cluster/consensus/stored-log.ts';
 import { ConfigError } from '../../protocol/assert.ts';
 import type { Fact } from '../../protocol/cluster/event.ts';
-import { findSchemaProblems } from '../../protocol/district/check-district.ts';
-import type { District } from '../../protocol/district/resolved-district.ts';
 import {
   type Discovery,
   discoveryDefault,
   discoverySchema,
   lan,
 } from '../../protocol/cluster/timing.ts';
+import { findSchemaProblems } from '../../protocol/district/check-district.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import { Type } from '../../protocol/schema.ts';
 import { type SchemaCheck, schemaCheck } from '../../protocol/schema-check.ts';
 import { withoutEchoes } from '../../transport/echo-filter.ts';
@@ -115,7 +115,8 @@ const createApplicationMember: CreateNode = (options) =>
   createMember({ ...options, transport: withoutEchoes(options.transport) });
 
 /** An observer of a district runs all machines of a node, which a member never loads. */
-const loadNode = async (): Promise<CreateNode> => (await import('../district/create-node.ts')).createNode;
+const loadNode = async (): Promise<CreateNode> =>
+  (await import('../district/create-node.ts')).createNode;
 
 const toDistrict = ({ cluster, discovery = {}, replication }: MemberOptions): District => {
   const empty = { intersections: [], links: [], plans: [] };

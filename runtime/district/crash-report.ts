@@ -10,10 +10,10 @@
 
 import { join } from 'node:path';
 import { PRIVATE_FOLDER_MODE } from '../../platform/private-folder.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { messageOf } from '../../protocol/error-message.ts';
 import { ignoreErrors } from '../../protocol/ignore-errors.ts';
-import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { latchFolder } from '../files/state-folder.ts';
 import { checkWritableFolder } from '../files/system-errors.ts';
 import { storeReport } from '../io/disk.ts';

@@ -6,7 +6,10 @@
  */
 import { createRequire } from 'node:module';
 import type WebSocket from 'ws';
-import type { InspectorFeed, InspectorOutput } from '../../actors/district/observability/inspector-feed.ts';
+import type {
+  InspectorFeed,
+  InspectorOutput,
+} from '../../actors/district/observability/inspector-feed.ts';
 import { ServerCheck } from '../http/local-user.ts';
 
 /**

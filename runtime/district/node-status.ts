@@ -6,12 +6,12 @@
 
 import type { GreenwaveNode } from '../../actors/district/node/node.ts';
 import { readQuorumStatus } from '../../actors/node/roster-view.ts';
-import { readProcessMetrics, TimerLag } from '../../platform/process-metrics.ts';
 import { boundAt, type Estimate } from '../../machines/cluster/consensus/clock-estimate.ts';
 import type { Context as Timekeeper } from '../../machines/cluster/consensus/timekeeper.ts';
 import type { Context as Detector } from '../../machines/cluster/membership/detector.ts';
 import { phiAfter } from '../../machines/cluster/membership/phi-accrual.ts';
 import { intervalStatsOf } from '../../machines/cluster/membership/suspicion.ts';
+import { readProcessMetrics, TimerLag } from '../../platform/process-metrics.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
 import type { Order } from '../../protocol/district/log/operator-orders.ts';
 import { type NodeStatus, RECENT_ALARM_MS } from '../../protocol/host-status.ts';

@@ -5,9 +5,9 @@
  */
 
 import { realClock } from '../../actors/bus/clock.ts';
+import type { GreenwaveNode, NodeOptions } from '../../actors/district/node/node.ts';
 import type { Store } from '../../actors/io/storage.ts';
 import type { NodeFactory, RestartOptions } from '../../actors/node/incarnations.ts';
-import type { GreenwaveNode, NodeOptions } from '../../actors/district/node/node.ts';
 import type { TimerLag } from '../../platform/process-metrics.ts';
 import { createCause, HOST_CAUSE } from '../../protocol/alarms.ts';
 import { messageOf } from '../../protocol/error-message.ts';

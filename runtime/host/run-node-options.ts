@@ -2,10 +2,10 @@
 import type { Clock } from '../../actors/bus/clock.ts';
 import type { OpenLamps } from '../../actors/district/io/lamps.ts';
 import type { OpenSensors } from '../../actors/district/io/sensors.ts';
-import type { Store } from '../../actors/io/storage.ts';
 import type { GreenwaveNode, NodeOptions } from '../../actors/district/node/node.ts';
-import type { District } from '../../protocol/district/resolved-district.ts';
+import type { Store } from '../../actors/io/storage.ts';
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import type { Transport } from '../../transport/transport.ts';
 import type { KeyOptions } from '../keys/keyring.ts';
 

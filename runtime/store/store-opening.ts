@@ -14,9 +14,9 @@
  */
 import { statfs } from 'node:fs/promises';
 import { emptyStoredState, type Store, volatileStore } from '../../actors/io/storage.ts';
-import { isPrivateFolder, makePrivateFolder } from '../../platform/private-folder.ts';
 import { hasLog, type StoredLoss } from '../../machines/district/description/startup-status.ts';
 import type { Stored } from '../../machines/stored-state.ts';
+import { isPrivateFolder, makePrivateFolder } from '../../platform/private-folder.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { moveCorruptStore } from './corrupt-store.ts';
 import { loadLevel } from './level-module.ts';

@@ -11,8 +11,12 @@
  * those for flash and dark into its new cluster. If a store that had failed turns out to be
  * corrupt, the node continues with a new one and the status `damagedStore`.
  */
+
+import {
+  type SelectAdditions,
+  toAdditionPuts,
+} from '../../actors/district/node/unstored-orders.ts';
 import type { Batch, Store } from '../../actors/io/storage.ts';
-import { type SelectAdditions, toAdditionPuts } from '../../actors/district/node/unstored-orders.ts';
 import type { Stored } from '../../machines/stored-state.ts';
 import { isRetained, type RetainedStore, recover } from './retained-store.ts';
 import { holdsHistory } from './store-opening.ts';

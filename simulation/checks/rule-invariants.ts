@@ -3,9 +3,10 @@
  * that has seen it, and a file is never a command. The checker compares the ledger of commands with
  * what people can see: the lamps, the alarms, and the description and plan that a node reports.
  */
-import { isUrgent } from '../../protocol/district/status/alarm-rows.ts';
+
 import type { Alarm } from '../../protocol/alarms.ts';
 import type { LampObservation } from '../../protocol/cabinet/lamp-safety-checker.ts';
+import { isUrgent } from '../../protocol/district/status/alarm-rows.ts';
 import { CommandLedger, type Holdings, type LedgerEntry, listCurrent } from './command-ledger.ts';
 import { DRIFT_RATIO_MAX } from './order-invariants.ts';
 

@@ -4,9 +4,9 @@
  * often.
  */
 
+import { discoveryDefault, lan } from '../../protocol/cluster/timing.ts';
 import type { Group, Intersection, Link } from '../../protocol/district/district.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
-import { discoveryDefault, lan } from '../../protocol/cluster/timing.ts';
 
 const BLOCK_M = 300;
 const SPEED_MPS = 14;

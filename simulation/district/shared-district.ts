@@ -7,9 +7,9 @@
  * Four nodes take twice as long to simulate as two, and retain a majority when one fails.
  */
 
+import { discoveryDefault, lan } from '../../protocol/cluster/timing.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
-import { discoveryDefault, lan } from '../../protocol/cluster/timing.ts';
 import { createCrossroads, createLinks, createSignalGroup } from './generated-district.ts';
 import { createRandom } from './random.ts';
 

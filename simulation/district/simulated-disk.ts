@@ -5,8 +5,12 @@
  *
  * After a restart the disk recovers the same state as `runtime/store/level-store.ts` would.
  */
+
+import {
+  type SelectAdditions,
+  toAdditionPuts,
+} from '../../actors/district/node/unstored-orders.ts';
 import type { Batch, Store } from '../../actors/io/storage.ts';
-import { type SelectAdditions, toAdditionPuts } from '../../actors/district/node/unstored-orders.ts';
 import { LOG_END, logKey } from '../../machines/cluster/consensus/log.ts';
 import { type Stored, toStored } from '../../machines/stored-state.ts';
 import { nextIncarnation } from '../../protocol/cluster/incarnation.ts';

@@ -9,13 +9,17 @@
 import type { Stopwatch } from '../../actors/bus/bus.ts';
 import type { OpenLamps } from '../../actors/district/io/lamps.ts';
 import type { SensorListener } from '../../actors/district/io/sensors.ts';
+import {
+  createNode,
+  type GreenwaveNode,
+  type NodeOptions,
+} from '../../actors/district/node/node.ts';
 import type { Store } from '../../actors/io/storage.ts';
 import {
   Incarnations,
   type PreviousIncarnation,
   type RestartOptions,
 } from '../../actors/node/incarnations.ts';
-import { createNode, type GreenwaveNode, type NodeOptions } from '../../actors/district/node/node.ts';
 import type { NodeMachines } from '../../machines/node.ts';
 import type { Alarm } from '../../protocol/alarms.ts';
 import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
@@ -23,8 +27,8 @@ import type { Emitted } from '../../protocol/cluster/event.ts';
 import type { Command } from '../../protocol/cluster/log-commands.ts';
 import type { MessageAuthenticator } from '../../protocol/cluster/message-authentication.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
-import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import type { GroupForecast } from '../../protocol/district/status/signal-forecast.ts';
 import type { Transport } from '../../transport/transport.ts';
 import type { ObservedNode } from '../checks/cluster-record.ts';

@@ -4,8 +4,9 @@
  * processor time on them, so they are sent less often here. Start-up, signal timing, sensor readings
  * and vehicle forecasts keep their intervals.
  */
-import type { District } from '../../protocol/district/resolved-district.ts';
+
 import type { Timing } from '../../protocol/cluster/timing.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 
 const SLOWDOWN = 50;
 

@@ -1,6 +1,7 @@
 /** The options of a simulation, which `run-seed.ts` and `incident-run.ts` share. */
-import type { District } from '../../protocol/district/resolved-district.ts';
+
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import type { NodesPerIntersection } from '../district/shared-district.ts';
 import type { FaultLevel } from './fault-schedule.ts';
 import type { OperatorTools } from './operator-tools.ts';

@@ -15,9 +15,9 @@
 import { roundToHundredths } from '../../protocol/arithmetic.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Sensing, SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
-import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import type { RoadsRecord, TrafficRecord } from '../../protocol/district/journal/traffic-lines.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import type { TrafficStatistics } from './delays.ts';
 import type { RandomStreams } from './demand-generator.ts';
 import { prefillStreets } from './prefill.ts';

@@ -13,10 +13,10 @@ import {
   formatDetectorRows,
 } from '../../formats/event-log/writing/detectors-text.ts';
 import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { numbersOf } from '../../protocol/district/numbers.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
-import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import {
   assertNotMisdirected,
   assertReplaceable,

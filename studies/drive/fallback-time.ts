@@ -3,8 +3,8 @@
  * stage controllers directly, because a journal would slow the run down.
  */
 import { followsPhases } from '../../actors/district/observability/node-forecast.ts';
-import { MODE_REASONS, type ModeReport } from '../../protocol/district/status/control-mode.ts';
 import { CONTROLS, type Intersection } from '../../protocol/district/district.ts';
+import { MODE_REASONS, type ModeReport } from '../../protocol/district/status/control-mode.ts';
 import { formatList } from '../../protocol/list-text.ts';
 import type { Simulation } from '../../simulation/district/simulation.ts';
 

@@ -7,15 +7,15 @@ import {
   stepVerifier,
 } from '../../actors/district/command-verification/command-verifier.ts';
 import { admitDescription } from '../../actors/district/command-verification/description-verification.ts';
-import { emptyStoredState } from '../../actors/io/storage.ts';
 import { readKeys } from '../../actors/district/node/verifier-wiring.ts';
+import { emptyStoredState } from '../../actors/io/storage.ts';
 import { signCommand } from '../../actors/wire/command-signature.ts';
 import { findAssignment } from '../../machines/district/description/description-choice.ts';
 import type { Followed } from '../../machines/followed-commands.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
-import type { Order } from '../../protocol/district/log/operator-orders.ts';
 import type { Write } from '../../protocol/cluster/requests.ts';
+import type { Order } from '../../protocol/district/log/operator-orders.ts';
 import { crossing } from '../cabinet/crossing.ts';
 import { TestRoot } from '../runtime/keys/test-root.ts';
 

@@ -1,8 +1,8 @@
 /** Tests that a node enters fail-safe and reports the reason when one of its components fails. */
 import { describe, expect, test } from 'vitest';
 import { createActor } from 'xstate';
-import { storageActor, volatileStore } from '../../actors/io/storage.ts';
 import { createNode } from '../../actors/district/node/node.ts';
+import { storageActor, volatileStore } from '../../actors/io/storage.ts';
 import { ConfigError } from '../../protocol/assert.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 import { createDistrictConfig, TestDistrict } from './test-district.ts';

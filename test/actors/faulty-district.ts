@@ -1,7 +1,7 @@
 /** A test district whose stores survive restarts, and can be copied, restored, filled and frozen. */
 
-import { type Store, volatileStore } from '../../actors/io/storage.ts';
 import type { GreenwaveNode } from '../../actors/district/node/node.ts';
+import { type Store, volatileStore } from '../../actors/io/storage.ts';
 import { readQuorumStatus } from '../../actors/node/roster-view.ts';
 import type { CommandOutcome } from '../../actors/requests/command-submitter.ts';
 import type { Replica } from '../../machines/cluster/consensus/replica-state.ts';

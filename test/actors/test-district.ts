@@ -4,19 +4,19 @@
  */
 
 import type { OpenLamps } from '../../actors/district/io/lamps.ts';
-import { type Store, volatileStore } from '../../actors/io/storage.ts';
 import type { GreenwaveNode } from '../../actors/district/node/node.ts';
 import type { InspectorFeed } from '../../actors/district/observability/inspector-feed.ts';
 import type { LiveFeed } from '../../actors/district/observability/live-feed.ts';
+import { type Store, volatileStore } from '../../actors/io/storage.ts';
 import { createDriver } from '../../cabinet/driver.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
 import { DRIVER_FEATURES } from '../../protocol/cabinet/driver-features.ts';
 import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { intersectionOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
-import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { createNode } from '../../runtime/district/create-node.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 import { MemoryNetwork } from '../../transport/simulated/memory.ts';

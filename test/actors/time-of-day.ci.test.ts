@@ -4,8 +4,8 @@
  */
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { createLocalTimeConverter } from '../../actors/bus/clock.ts';
-import { volatileStore } from '../../actors/io/storage.ts';
 import { createNode } from '../../actors/district/node/node.ts';
+import { volatileStore } from '../../actors/io/storage.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 import { MemoryNetwork } from '../../transport/simulated/memory.ts';

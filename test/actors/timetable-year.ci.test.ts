@@ -8,8 +8,8 @@ import { coordinationMachine } from '../../machines/signals/coordination/coordin
 import { selectNextPlan } from '../../machines/signals/coordination/plan-selection.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
-import type { ConfiguredPlan } from '../../protocol/district/plan.ts';
 import { lan } from '../../protocol/cluster/timing.ts';
+import type { ConfiguredPlan } from '../../protocol/district/plan.ts';
 import { MachineRunner, only } from '../machines/machine-runner.ts';
 import { crossroads } from '../machines/signals/signal-control/two-stage-intersection.ts';
 import { sized } from '../size.ts';

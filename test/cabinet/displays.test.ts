@@ -11,9 +11,9 @@ import {
 } from '../../cabinet/hardware/hardware.ts';
 import { LampOutput } from '../../cabinet/hardware/lamp-output.ts';
 import { checkHardware } from '../../cabinet/hardware/lamp-test.ts';
-import { hostClock, hostTimestamp } from '../../platform/host-clock.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
 import { openCabinet } from '../../cabinet/server.ts';
+import { hostClock, hostTimestamp } from '../../platform/host-clock.ts';
 import type { Lamp, Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Group, Intersection } from '../../protocol/district/district.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';

@@ -11,19 +11,19 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { OperatorAuthenticator } from '../../cabinet/connected-client.ts';
 import { CabinetError, cabinetSocket } from '../../cabinet/host/address.ts';
-import { hostClock, hostTimestamp } from '../../platform/host-clock.ts';
-import { connectLocal, type SocketAddress } from '../../platform/local-socket.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
 import { type CabinetOptions, openCabinet, type Report } from '../../cabinet/server.ts';
+import { hostClock, hostTimestamp } from '../../platform/host-clock.ts';
+import { connectLocal, type SocketAddress } from '../../platform/local-socket.ts';
 import {
   formatClearChallenge,
   LAMP_LINE_BYTES_MAX,
   type LineFromDriver,
 } from '../../protocol/cabinet/lamp-driver-lines.ts';
-import { digestOf } from '../../protocol/digest.ts';
 import { discoveryDefault } from '../../protocol/cluster/timing.ts';
-import { Keyring } from '../../runtime/keys/authentication/keyring.ts';
+import { digestOf } from '../../protocol/digest.ts';
 import { DriverKeyring } from '../../runtime/district/lamp-driver/driver-keys.ts';
+import { Keyring } from '../../runtime/keys/authentication/keyring.ts';
 import { ownDiscovery } from '../transport/ports.ts';
 import { waitFor } from '../wait-for.ts';
 import { quickSharedCrossing, temporaryFolder } from './quick-district.ts';

@@ -6,8 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { readSocketLines } from '../../cabinet/host/lines.ts';
-import { toEndpoint } from '../../platform/local-socket.ts';
 import { DriverSubscription } from '../../cabinet/subscription.ts';
+import { toEndpoint } from '../../platform/local-socket.ts';
 
 test('an unreadable line ends a subscription, which is renewed after the delay', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'gw-'));

@@ -10,8 +10,8 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { hostClock } from '../../platform/host-clock.ts';
 import { readSocketLines } from '../../cabinet/host/lines.ts';
+import { hostClock } from '../../platform/host-clock.ts';
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import {
   type LineFromNode,

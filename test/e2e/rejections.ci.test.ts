@@ -5,8 +5,8 @@
 import { createSocket } from 'node:dgram';
 import { connect } from 'node:net';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { DistrictFile } from '../../protocol/district/district.ts';
 import { discoveryDefault, lan } from '../../protocol/cluster/timing.ts';
+import type { DistrictFile } from '../../protocol/district/district.ts';
 import { crossroad, crossroads, relaxedCrossroads } from './crossroads.ts';
 import { startDistrict, viewOf, waitForPeers } from './district.ts';
 import { discoveryPort, type Process, Sandbox } from './processes.ts';

@@ -8,10 +8,10 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parseOrderArguments } from '../../cli/options/order-arguments.ts';
 import { describeDifference } from '../../machines/district/description/description-state.ts';
-import { mergeAlarms } from '../../protocol/district/status/alarm-rows.ts';
 import { alarmTable } from '../../protocol/alarm-table.ts';
 import { type DistrictAlarm, REASON_CHARS_MAX } from '../../protocol/alarms.ts';
 import { summariseAlarms } from '../../protocol/district/alarms/alarm-summary.ts';
+import { mergeAlarms } from '../../protocol/district/status/alarm-rows.ts';
 import { completeObstacle, formatObstacle } from '../../protocol/district/status/obstacle.ts';
 import type { Invocation } from '../../protocol/suggested-command.ts';
 import {

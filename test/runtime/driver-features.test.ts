@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { assert, expect, onTestFinished, test, vi } from 'vitest';
 import type { OpenLamps } from '../../actors/district/io/lamps.ts';
-import { hostClock, hostTimestamp } from '../../platform/host-clock.ts';
-import { toEndpoint } from '../../platform/local-socket.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
 import { openCabinet } from '../../cabinet/server.ts';
+import { hostClock, hostTimestamp } from '../../platform/host-clock.ts';
+import { toEndpoint } from '../../platform/local-socket.ts';
 import {
   DRIVER_FEATURES,
   findNeededFeatures,

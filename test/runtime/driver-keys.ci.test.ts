@@ -16,14 +16,14 @@ import {
 import { digestOf } from '../../protocol/digest.ts';
 import { readDistrict } from '../../runtime/district/files/district-file.ts';
 import { createKeys } from '../../runtime/district/keys/administration/shared-key-creation.ts';
-import { hashText } from '../../runtime/keys/holders/key-pair.ts';
-import { KeyRegistry } from '../../runtime/keys/holders/key-registry.ts';
-import { signRecord } from '../../runtime/keys/holders/signed-record.ts';
-import { loadOptionalKeyring } from '../../runtime/keys/keyring.ts';
 import { locateDriverKeys } from '../../runtime/district/lamp-driver/driver-keys.ts';
 import { lampsAt } from '../../runtime/district/lamp-driver/lamp-driver-client.ts';
 import { runLamps } from '../../runtime/district/lamp-driver/run-lamp-driver.ts';
 import { clearLatch } from '../../runtime/district/operator/clear-latch.ts';
+import { hashText } from '../../runtime/keys/holders/key-pair.ts';
+import { KeyRegistry } from '../../runtime/keys/holders/key-registry.ts';
+import { signRecord } from '../../runtime/keys/holders/signed-record.ts';
+import { loadOptionalKeyring } from '../../runtime/keys/keyring.ts';
 import { RETRY_INTERVAL_MS } from '../../runtime/start-up-retry.ts';
 import { quickDistrictFile, temporaryFolder } from '../cabinet/quick-district.ts';
 import { type GrantFields, TestRoot } from './keys/test-root.ts';

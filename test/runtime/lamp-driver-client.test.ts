@@ -4,9 +4,9 @@
  */
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { hostClock, hostTimestamp } from '../../platform/host-clock.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
 import { type CabinetOptions, openCabinet } from '../../cabinet/server.ts';
+import { hostClock, hostTimestamp } from '../../platform/host-clock.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import { lampsAt, Readiness } from '../../runtime/district/lamp-driver/lamp-driver-client.ts';
 import { quickCrossing, temporaryFolder } from '../cabinet/quick-district.ts';

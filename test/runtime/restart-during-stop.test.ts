@@ -1,9 +1,9 @@
 /** Restarts, stops and repair attempts that overlap. */
 import { setImmediate as settle } from 'node:timers/promises';
 import { expect, test, vi } from 'vitest';
+import type { GreenwaveNode } from '../../actors/district/node/node.ts';
 import { volatileStore } from '../../actors/io/storage.ts';
 import type { NodeFactory } from '../../actors/node/incarnations.ts';
-import type { GreenwaveNode } from '../../actors/district/node/node.ts';
 import { createStoreOpener, runIncarnations } from '../../runtime/incarnations.ts';
 import type { DirectoryStore } from '../../runtime/store/store-opening.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';

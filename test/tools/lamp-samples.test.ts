@@ -3,8 +3,8 @@
  * here.
  */
 import { describe, expect, test } from 'vitest';
-import { checkDistrict } from '../../protocol/district/check-district.ts';
 import { checkTiming } from '../../protocol/cluster/timing.ts';
+import { checkDistrict } from '../../protocol/district/check-district.ts';
 import { createLampDistrict, fastTiming } from '../../tools/bench/lamp-district.ts';
 import {
   callSamples,

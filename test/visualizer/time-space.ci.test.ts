@@ -5,8 +5,8 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { Intersection, Link } from '../../protocol/district/district.ts';
-import type { Plan } from '../../protocol/district/plan.ts';
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
+import type { Plan } from '../../protocol/district/plan.ts';
 import { createAdHocDistrict } from '../../runtime/district/ad-hoc/district.ts';
 import { createDistrict } from '../../simulation/district/generated-district.ts';
 import {

@@ -6,8 +6,8 @@
  * messages must stay compatible with earlier revisions.
  */
 
-import { volatileStore } from '../../actors/io/storage.ts';
 import { InspectorFeed } from '../../actors/district/observability/inspector-feed.ts';
+import { volatileStore } from '../../actors/io/storage.ts';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import { createNode } from '../../runtime/district/create-node.ts';

@@ -3,8 +3,9 @@
  * intersections shared by three nodes. Green times and cluster timeouts are short, so that the
  * district starts quickly and an unresponsive node's right-of-way lease expires sooner.
  */
-import type { DistrictFile, Intersection } from '../../protocol/district/district.ts';
+
 import { lan, type Timing } from '../../protocol/cluster/timing.ts';
+import type { DistrictFile, Intersection } from '../../protocol/district/district.ts';
 
 /**
  * Cluster timing parameters for running all nodes on one host. The timeouts are as short as

@@ -9,10 +9,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as wait } from 'node:timers/promises';
-import type { Stop } from '../../protocol/district/log/route.ts';
 import type { DistrictFile } from '../../protocol/district/district.ts';
-import { nodesOf } from '../../protocol/district/queries.ts';
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
+import type { Stop } from '../../protocol/district/log/route.ts';
+import { nodesOf } from '../../protocol/district/queries.ts';
 import { startGreenwave } from '../../runtime/io/process-io.ts';
 
 const POLL_INTERVAL_MS = 50;

@@ -9,8 +9,8 @@
  */
 import Table from 'cli-table3';
 import type { Page } from 'playwright-core';
-import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import { quantile } from '../../protocol/quantile.ts';
 import { createDistrict } from '../../simulation/district/generated-district.ts';
 import { createSimulation } from '../../simulation/district/simulation.ts';

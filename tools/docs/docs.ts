@@ -11,6 +11,13 @@ import { peerMachine } from '../../machines/cluster/membership/peer.ts';
 import { nodeMachines } from '../../machines/node.ts';
 import { GREEN_RULES } from '../../machines/signals/signal-control/adaptive/green-rules.ts';
 import {
+  contractDigest,
+  discoveryDefault,
+  discoverySchema,
+  lan,
+  timingSchema,
+} from '../../protocol/cluster/timing.ts';
+import {
   cycleGreensSchema,
   districtSchema,
   greenSchema,
@@ -22,13 +29,6 @@ import {
 } from '../../protocol/district/district.ts';
 import { detectorAssignmentSchema, numberedLaneSchema } from '../../protocol/district/lane.ts';
 import { numberedPlanSchema } from '../../protocol/district/plan.ts';
-import {
-  contractDigest,
-  discoveryDefault,
-  discoverySchema,
-  lan,
-  timingSchema,
-} from '../../protocol/cluster/timing.ts';
 import { resolvePackagePath } from '../../runtime/files/installation.ts';
 import { readChart } from '../../visualizer/views/statecharts/read-chart.ts';
 import { findMachineFile } from '../../xstate-tools/test-generator/command/machine-file.ts';

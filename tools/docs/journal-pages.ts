@@ -76,7 +76,10 @@ const formatShortField = ({ name, isOptional, schema }: Field): string => {
 const COMMON_FIELDS = ['t', 'node', 'kind'];
 
 export const journalKinds = (): string => {
-  const descriptionOf = createDescriptionLookup('protocol/district/journal/journal.ts', 'journalTable');
+  const descriptionOf = createDescriptionLookup(
+    'protocol/district/journal/journal.ts',
+    'journalTable',
+  );
   return [
     '| Kind | Additional fields | Description |\n|---|---|---|',
     ...Object.entries(journalTable).map(([kind, schema]) => {

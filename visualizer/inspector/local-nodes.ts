@@ -3,7 +3,10 @@ import {
   machineOfActor,
   PRINCIPAL_MACHINES,
 } from '../../actors/district/observability/principal-machines.ts';
-import { type FeedClientOptions, followFeeds } from '../../runtime/district/live-feed/feed-client.ts';
+import {
+  type FeedClientOptions,
+  followFeeds,
+} from '../../runtime/district/live-feed/feed-client.ts';
 import type { InspectorServer } from './server.ts';
 
 export interface Selection {

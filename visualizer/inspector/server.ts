@@ -16,6 +16,7 @@ import { createServer, type IncomingMessage, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { type RawData, type WebSocket, WebSocketServer } from 'ws';
+import { INSPECTOR_HEADER, NODE_HEADER } from '../../runtime/district/inspector-client.ts';
 import {
   type Routes,
   rejectUpgrade,
@@ -28,7 +29,6 @@ import {
   generateReaderToken,
   proveUser,
 } from '../../runtime/http/local-user.ts';
-import { INSPECTOR_HEADER, NODE_HEADER } from '../../runtime/district/inspector-client.ts';
 import { CLIENT_PATH, GREETING, HEARTBEAT } from '../../xstate-tools/inspector-client/messages.ts';
 import { STATELY_PATH } from '../model/inspector-paths.ts';
 import { type ApplicationListener, prefixActorIds } from './application-messages.ts';

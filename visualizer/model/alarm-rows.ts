@@ -1,6 +1,7 @@
 /** The rows in which the views of a district show its alarms. */
-import { mergeAlarms } from '../../protocol/district/status/alarm-rows.ts';
+
 import { type AlarmRow, summariseAlarms } from '../../protocol/district/alarms/alarm-summary.ts';
+import { mergeAlarms } from '../../protocol/district/status/alarm-rows.ts';
 import type { DistrictView } from './district-view.ts';
 
 export const listAlarmRows = ({

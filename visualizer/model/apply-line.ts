@@ -8,12 +8,12 @@ import { applyOrder, endOrders } from '../../machines/district/commands/override
 import { applyAlarmChange } from '../../protocol/alarms.ts';
 import { decodeCommand } from '../../protocol/cluster/decoded-command.ts';
 import type { Fact } from '../../protocol/cluster/event.ts';
-import { planOf } from '../../protocol/district/log/free-plans.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
-import type { Order } from '../../protocol/district/log/operator-orders.ts';
 import { isVacant } from '../../protocol/cluster/roster.ts';
-import { markFreeIntersections } from '../../protocol/district/plan.ts';
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
+import { planOf } from '../../protocol/district/log/free-plans.ts';
+import type { Order } from '../../protocol/district/log/operator-orders.ts';
+import { markFreeIntersections } from '../../protocol/district/plan.ts';
 import { clusterOf, findElectedTerm, isNewEntry, isSameCluster, logOf } from './clusters.ts';
 import {
   addStreets,

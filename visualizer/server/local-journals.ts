@@ -3,9 +3,10 @@
  * While a node's feed is open, its own lines say whether it runs, whatever the observer concludes.
  * Once the feed has closed, the node counts as gone until the observer receives a message from it.
  */
-import type { District } from '../../protocol/district/resolved-district.ts';
+
 import type { Timing } from '../../protocol/cluster/timing.ts';
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import { feedSocket } from '../../runtime/district/live-feed/feed-address.ts';
 import { followFeeds } from '../../runtime/district/live-feed/feed-client.ts';
 import type { PageStream } from './page-stream.ts';

@@ -1,5 +1,8 @@
 /** Reads the machines of the nodes on this host. Concurrent requests for one node share a reading. */
-import { type MachineReading, readMachines } from '../../runtime/district/live-feed/feed-machines.ts';
+import {
+  type MachineReading,
+  readMachines,
+} from '../../runtime/district/live-feed/feed-machines.ts';
 
 export type SocketLookup = (node: string) => string | undefined;
 

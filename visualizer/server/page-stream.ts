@@ -10,14 +10,14 @@
 
 import { setImmediate } from 'node:timers/promises';
 import type { RawData, WebSocket } from 'ws';
-import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import { parseValidJson } from '../../protocol/json.ts';
 import { Type } from '../../protocol/schema.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
+import { feedSocket } from '../../runtime/district/live-feed/feed-address.ts';
 import { isValidToken } from '../../runtime/http/local-user.ts';
 import { CLOSE_POLICY_VIOLATION, WebSocketClients } from '../../runtime/http/websocket-clients.ts';
-import { feedSocket } from '../../runtime/district/live-feed/feed-address.ts';
 import { type Action, type ActionKind, actionSchema } from '../model/actions.ts';
 import { extractStreets } from '../model/district-view.ts';
 import { History, RETENTION_MS } from '../model/history.ts';

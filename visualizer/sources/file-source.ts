@@ -4,8 +4,8 @@
  * whatever replicated log entries they contain.
  */
 
-import { InputDecoder } from '../../protocol/input-text.ts';
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
+import { InputDecoder } from '../../protocol/input-text.ts';
 import { tryParseJson } from '../../protocol/json.ts';
 import { applyLine } from '../model/apply-line.ts';
 import { createEmptyView, type Streets } from '../model/district-view.ts';

@@ -9,9 +9,9 @@
  */
 
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
+import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { createPreemptCommand, planRouteLegs } from '../../protocol/district/log/route.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
-import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import type { GroupForecast } from '../../protocol/district/status/signal-forecast.ts';
 import type { Violation } from '../../simulation/checks/invariants.ts';
 import { faultNotes } from '../../simulation/district/fault-notes.ts';

@@ -7,8 +7,8 @@
  * changed.
  */
 import { type ReadonlySignal, type Signal, signal } from '@preact/signals';
-import type { Stop } from '../../protocol/district/log/route.ts';
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
+import type { Stop } from '../../protocol/district/log/route.ts';
 import type { Action, ActionKind } from '../model/actions.ts';
 import type { DistrictView, Streets } from '../model/district-view.ts';
 import type { Episode } from '../model/episode-view.ts';

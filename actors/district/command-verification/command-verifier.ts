@@ -37,11 +37,11 @@ import {
   commandSchema,
   type State,
 } from '../../../protocol/cluster/log-commands.ts';
-import type { Order } from '../../../protocol/district/log/operator-orders.ts';
 import type { Write } from '../../../protocol/cluster/requests.ts';
 import type { Snapshot } from '../../../protocol/cluster/stored-log.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { Order } from '../../../protocol/district/log/operator-orders.ts';
 import { schemaCheck } from '../../../protocol/schema-check.ts';
 import { isCabinetCommand } from '../../wire/command-signature.ts';
 import {

@@ -12,8 +12,8 @@ import {
 import { hasEnded, toValues } from '../../../machines/district/registers/register-values.ts';
 import type { Followed, FollowedOrder } from '../../../machines/followed-commands.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
-import { type Order, targetsOf } from '../../../protocol/district/log/operator-orders.ts';
 import { digestOf } from '../../../protocol/digest.ts';
+import { type Order, targetsOf } from '../../../protocol/district/log/operator-orders.ts';
 import { type Evidence, selectCommand, withEnded } from './evidence.ts';
 
 export interface OrderVerdict {

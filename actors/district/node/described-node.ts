@@ -29,10 +29,10 @@ import type { Intersection } from '../../../protocol/district/district.ts';
 import { intersectionOf, isShared } from '../../../protocol/district/queries.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { resolveSchedule } from '../../../protocol/district/schedule.ts';
+import type { NodeWiring, ResolvedNodeOptions } from '../../node/node-wiring.ts';
 import { startVerifier, type Verifier } from '../command-verification/command-verifier.ts';
 import { DriverSupport } from '../io/driver-support.ts';
 import type { NodeDescription } from './node-types.ts';
-import type { NodeWiring, ResolvedNodeOptions } from '../../node/node-wiring.ts';
 import { readKeys } from './verifier-wiring.ts';
 
 /** Returns the agreed description as the previous incarnation or the store has it. */

@@ -9,25 +9,25 @@ import type { nodeMachines } from '../../../machines/node.ts';
 import type { Forecast } from '../../../machines/signals/vehicle-detection/links/platoon-forecast.ts';
 import type { decode, encode } from '../../../protocol/cluster/codec.ts';
 import type { NodeFeature } from '../../../protocol/cluster/features.ts';
-import type { DescriptionStatus } from '../../../protocol/district/log/intersection-change.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import type { MessageAuthenticator } from '../../../protocol/cluster/message-authentication.ts';
 import type { Message } from '../../../protocol/cluster/messages.ts';
-import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
+import type { DescriptionStatus } from '../../../protocol/district/log/intersection-change.ts';
+import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { GroupForecast } from '../../../protocol/district/status/signal-forecast.ts';
 import type { StartupStatus } from '../../../protocol/district/status/startup-status.ts';
 import type { Transport } from '../../../transport/transport.ts';
 import type { AlarmTracker } from '../../alarm-list/alarm-tracker.ts';
 import type { Stopwatch } from '../../bus/bus.ts';
 import type { Clock, WatchSuspension } from '../../bus/clock.ts';
-import type { BusListener } from '../node-bus.ts';
-import type { OpenLamps } from '../io/lamps.ts';
-import type { OpenSensors } from '../io/sensors.ts';
 import type { Store } from '../../io/storage.ts';
 import type { CommandOutcome } from '../../requests/command-submitter.ts';
 import type { Answer } from '../../requests/request-client.ts';
 import type { RejectionLog } from '../../wire/rejection-log.ts';
+import type { OpenLamps } from '../io/lamps.ts';
+import type { OpenSensors } from '../io/sensors.ts';
+import type { BusListener } from '../node-bus.ts';
 
 /**
  * Options for `createNode`. The caller provides all of the node's I/O: network, store, lamps,

@@ -8,13 +8,13 @@ import {
   statusReaders,
 } from '../../../machines/node.ts';
 import { collectStatusValues } from '../../../protocol/district/events/status-fields.ts';
+import { assemble } from '../../node/assembly.ts';
+import type { NodeKind } from '../../node/node-kind.ts';
 import { attachActivityJournal } from '../observability/activity-journal.ts';
 import { attachLeaseReasons } from '../observability/lease-reasons.ts';
 import { computeNodeForecast } from '../observability/node-forecast.ts';
 import { readRetimingExclusions } from '../observability/retiming-view.ts';
 import { readScheduleStatus } from '../observability/schedule-view.ts';
-import { assemble } from '../../node/assembly.ts';
-import type { NodeKind } from '../../node/node-kind.ts';
 import type { GreenwaveNode, NodeOptions } from './node-types.ts';
 
 export type { GreenwaveNode, NodeOptions };

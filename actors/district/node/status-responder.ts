@@ -13,16 +13,16 @@ import { intersectionOf } from '../../../protocol/district/queries.ts';
 import { isWaiting } from '../../../protocol/district/status/startup-status.ts';
 import type { AlarmRunner } from '../../alarm-list/alarm-runner.ts';
 import { AlarmTracker } from '../../alarm-list/alarm-tracker.ts';
+import { connectWatchers } from '../../node/alarm-wiring.ts';
+import type { NodeWiring, ResolvedNodeOptions } from '../../node/node-wiring.ts';
+import { readQuorumStatus } from '../../node/roster-view.ts';
 import { readCalls } from '../observability/call-status.ts';
 import { ForecastPublisher } from '../observability/forecast-publisher.ts';
 import { IntersectionStatus } from '../observability/intersection-status.ts';
 import { OrderDurability } from '../observability/order-durability.ts';
-import { readQuorumStatus } from '../../node/roster-view.ts';
 import { readServedPreemption } from '../observability/served-preemption.ts';
 import { readTimeBaseStatus } from '../observability/time-base-view.ts';
-import { connectWatchers } from '../../node/alarm-wiring.ts';
 import type { GreenwaveNode } from './node-types.ts';
-import type { NodeWiring, ResolvedNodeOptions } from '../../node/node-wiring.ts';
 
 interface ReplyAddress {
   readonly host: string;

@@ -3,6 +3,8 @@ import type { BusEvent, Emitted } from '../../../protocol/cluster/event.ts';
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import type { MessageAuthenticator } from '../../../protocol/cluster/message-authentication.ts';
 import type { AlarmRunner } from '../../alarm-list/alarm-runner.ts';
+import type { NodeWiring, ResolvedNodeOptions } from '../../node/node-wiring.ts';
+import { isAuthorised } from '../../wire/command-signature.ts';
 import {
   type Keys,
   listFindings,
@@ -10,8 +12,6 @@ import {
   stepVerifier,
   VERIFIED_MACHINES,
 } from '../command-verification/command-verifier.ts';
-import { isAuthorised } from '../../wire/command-signature.ts';
-import type { NodeWiring, ResolvedNodeOptions } from '../../node/node-wiring.ts';
 
 /** Returns the keys as they are now. Each command's signature is checked once. */
 export const readKeys = (seal: MessageAuthenticator | undefined): Keys => {

@@ -10,8 +10,6 @@ import { crossingSensor } from '../../../machines/signals/vehicle-detection/read
 import { isGreen, type Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { BusEvent } from '../../../protocol/cluster/event.ts';
-import { intersectionOf } from '../../../protocol/district/queries.ts';
-import type { Hold } from '../../../protocol/district/status/green-reasons.ts';
 import {
   createChangeFilter,
   type DetectorReading,
@@ -20,6 +18,8 @@ import {
   type ListedDetector,
   readDetector,
 } from '../../../protocol/district/journal/activity-lines.ts';
+import { intersectionOf } from '../../../protocol/district/queries.ts';
+import type { Hold } from '../../../protocol/district/status/green-reasons.ts';
 import type { NodeBus, NodeEnvironment } from '../node-bus.ts';
 import { computeNodeForecast } from './node-forecast.ts';
 

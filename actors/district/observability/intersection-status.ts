@@ -5,8 +5,11 @@
 import type { SensorState } from '../../../machines/signals/vehicle-detection/readings/sensor-diagnostics.ts';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { BusEvent } from '../../../protocol/cluster/event.ts';
+import {
+  REPORTED_SENSORS_MAX,
+  SENSOR_CHARS_MAX,
+} from '../../../protocol/district/events/status-messages.ts';
 import type { Order } from '../../../protocol/district/log/operator-orders.ts';
-import { REPORTED_SENSORS_MAX, SENSOR_CHARS_MAX } from '../../../protocol/district/events/status-messages.ts';
 import type { ModeReport } from '../../../protocol/district/status/control-mode.ts';
 import { INITIAL_REPORT } from '../../../protocol/district/status/control-mode.ts';
 

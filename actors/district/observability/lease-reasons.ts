@@ -20,8 +20,8 @@ import {
 } from '../../../machines/signals/shared-intersection/preemptions.ts';
 import { findStageOrderRequest } from '../../../machines/signals/shared-intersection/requests.ts';
 import { isGreen, type Lamps } from '../../../protocol/cabinet/lamp.ts';
-import type { Interval } from '../../../protocol/district/log/right-of-way.ts';
 import type { Group, Intersection } from '../../../protocol/district/district.ts';
+import type { Interval } from '../../../protocol/district/log/right-of-way.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
 import type { Hold, Termination } from '../../../protocol/district/status/green-reasons.ts';
 import type { NodeBus, NodeEnvironment } from '../node-bus.ts';

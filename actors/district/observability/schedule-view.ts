@@ -2,11 +2,17 @@
 
 import { planNameOf } from '../../../machines/district/commands/plan-ids.ts';
 import type { GetSnapshot } from '../../../machines/node.ts';
-import { isSamePlan, selectDuePlan } from '../../../machines/signals/coordination/plan-selection.ts';
-import { planOf } from '../../../protocol/district/log/free-plans.ts';
+import {
+  isSamePlan,
+  selectDuePlan,
+} from '../../../machines/signals/coordination/plan-selection.ts';
 import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
+import { planOf } from '../../../protocol/district/log/free-plans.ts';
 import { findScheduledPlan, listScheduledPlans } from '../../../protocol/district/schedule.ts';
-import { listUncoordinated, type ScheduleStatus } from '../../../protocol/district/schedule-status.ts';
+import {
+  listUncoordinated,
+  type ScheduleStatus,
+} from '../../../protocol/district/schedule-status.ts';
 
 /** Returns undefined unless the node is the leader, and a schedule is in force. */
 export const readScheduleStatus = (stateOf: GetSnapshot): ScheduleStatus | undefined => {

@@ -6,12 +6,12 @@ import { PERMISSIONS } from '../../../protocol/cluster/operator-limits.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { withAllAdHocNodes } from '../../../runtime/district/ad-hoc/district.ts';
-import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import {
   type AdministrationOptions,
   addHolders,
 } from '../../../runtime/district/keys/administration/administration.ts';
 import type { GrantRequest } from '../../../runtime/district/keys/administration/key-issuing.ts';
+import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { ClusterCommand } from '../../options/cluster-command.ts';
 import {
   offlineOption,

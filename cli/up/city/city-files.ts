@@ -9,13 +9,13 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
-import { makePrivateFolder } from '../../../platform/private-folder.ts';
 import { CENTRE, listMembers, OPERATOR } from '../../../gateways/city/setup/city-members.ts';
 import {
   buildGatewayLogin,
   buildHubConfig,
   buildLeafConfig,
 } from '../../../gateways/city/setup/server-config.ts';
+import { makePrivateFolder } from '../../../platform/private-folder.ts';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
 
 export const LOOPBACK = '127.0.0.1';

@@ -4,8 +4,8 @@
  * so it is read twice. The journal of a study gives the same period and times as its event log.
  */
 import type { Intersection } from '../../../protocol/district/district.ts';
-import { numbersOf } from '../../../protocol/district/numbers.ts';
 import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
+import { numbersOf } from '../../../protocol/district/numbers.ts';
 import { LogError } from '../log-error.ts';
 import type { LogEvent } from '../log-event.ts';
 import { createJournalEvents } from '../recording/journal-events.ts';

@@ -3,13 +3,13 @@
  * readings, so the logs contain no detector events or vehicle calls.
  */
 import type { Fact } from '../../../protocol/cluster/event.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import {
   createPlanNumberLookup,
   type DistrictNumbers,
 } from '../../../protocol/district/numbers.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
-import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import type { LogEvent } from '../log-event.ts';
 import type { CabinetEvent } from './cabinet-event.ts';
 import { createControllerEvents } from './controller-events.ts';

@@ -5,9 +5,10 @@
  * The logs cover only the time between the two `scenario` lines. The nodes start earlier, and their
  * greens on empty streets would distort every measure.
  */
+
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import type { DistrictNumbers } from '../../../protocol/district/numbers.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
-import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import type { LogEvent } from '../log-event.ts';
 import { createGapMarker, GAP_PERIOD_MS } from '../log-gaps.ts';
 import { createJournalEvents, type JournalEvents } from './journal-events.ts';

@@ -3,8 +3,9 @@
  * plan, district and units. `greenwave scenario` writes it as a JSON file. SUMO rejects unknown
  * options, so the configuration names that file in a processing instruction.
  */
-import { tryParseJson } from '../../../protocol/json.ts';
+
 import { FOOT_M } from '../../../protocol/district/length.ts';
+import { tryParseJson } from '../../../protocol/json.ts';
 import { type Static, Type } from '../../../protocol/schema.ts';
 import { schemaCheck } from '../../../protocol/schema-check.ts';
 import { SumoError } from './error.ts';

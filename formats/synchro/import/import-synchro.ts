@@ -1,9 +1,9 @@
 /** Imports Synchro's UTDF files from disk. `import-utdf.ts` converts their content. */
 import type { Timetable } from '../../../protocol/district/plan-timetable.ts';
 import { checkTimeZone, describeMissingTimeZone } from '../../../protocol/district/time-zone.ts';
+import { parseTimetable } from '../../../runtime/district/operator/timetable-rows.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { readFirstChunk } from '../../../runtime/files/text-stream.ts';
-import { parseTimetable } from '../../../runtime/district/operator/timetable-rows.ts';
 import { createLineReporter, type ReportLine } from '../../csv/lines.ts';
 import {
   defaultDistrictName,

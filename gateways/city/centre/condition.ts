@@ -2,8 +2,9 @@
  * Classifies the condition of a district and describes its problems. The district list and the map
  * use the condition for labels, colours and sort order.
  */
-import { isUrgent, mergeAlarms } from '../../../protocol/district/status/alarm-rows.ts';
+
 import { summariseAlarms } from '../../../protocol/district/alarms/alarm-summary.ts';
+import { isUrgent, mergeAlarms } from '../../../protocol/district/status/alarm-rows.ts';
 import type { Summary } from '../messages.ts';
 import type { DistrictUpdate } from './city-state.ts';
 import { type DeliveryAlarmKind, UNRESPONSIVE_AFTER_MS } from './delivery-monitor.ts';

@@ -14,10 +14,6 @@ import { findUnsupported } from '../../../protocol/cluster/features.ts';
 import { type Command, requestIdOf, type State } from '../../../protocol/cluster/log-commands.ts';
 import type { OperatorLimits } from '../../../protocol/cluster/operator-limits.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
-import { OperatorError } from '../../../runtime/files/operator-error.ts';
-import { printError } from '../../../runtime/io/live-output.ts';
-import { assertOperator, loadOptionalKeyring } from '../../../runtime/keys/keyring.ts';
-import { persistRegistry } from '../../../runtime/keys/registry-file.ts';
 import {
   type ClientOptions,
   type Committed,
@@ -27,6 +23,10 @@ import {
 } from '../../../runtime/district/operator/district-client.ts';
 import { DistrictReports } from '../../../runtime/district/operator/district-reports.ts';
 import { rejectionError } from '../../../runtime/district/operator/observer.ts';
+import { OperatorError } from '../../../runtime/files/operator-error.ts';
+import { printError } from '../../../runtime/io/live-output.ts';
+import { assertOperator, loadOptionalKeyring } from '../../../runtime/keys/keyring.ts';
+import { persistRegistry } from '../../../runtime/keys/registry-file.ts';
 import { checkKeyLimits } from '../order-authoriser.ts';
 import type { GatewayResponses, RelayedEvent } from '../queries.ts';
 import { createUnknownOutcomeError, sendCommand } from './command-sender.ts';

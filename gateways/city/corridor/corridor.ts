@@ -21,8 +21,8 @@ import { assertEvent, assign, enqueueActions, setup } from 'xstate';
 import { type Pairs, withPair } from '../../../machines/collections/immutable-map.ts';
 import { hasCorridorPlan, isAutomaticPlan } from '../../../machines/district/commands/plan-ids.ts';
 import { validateCommand } from '../../../machines/district/replicated-state/apply-command.ts';
-import { createAdoptCommand, planOf } from '../../../protocol/district/log/free-plans.ts';
 import { digestOf } from '../../../protocol/digest.ts';
+import { createAdoptCommand, planOf } from '../../../protocol/district/log/free-plans.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import { resolveSchedule } from '../../../protocol/district/schedule.ts';
 import {

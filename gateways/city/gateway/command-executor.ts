@@ -5,12 +5,12 @@
 import type { Audit } from '../../../protocol/cluster/audit.ts';
 import type { BusEvent } from '../../../protocol/cluster/event.ts';
 import { requestIdOf } from '../../../protocol/cluster/log-commands.ts';
+import type { DistrictClient } from '../../../runtime/district/operator/district-client.ts';
 import {
   OperatorError,
   RefusalError,
   UnknownOutcomeError,
 } from '../../../runtime/files/operator-error.ts';
-import type { DistrictClient } from '../../../runtime/district/operator/district-client.ts';
 import type { RemoteCommand } from '../order-authoriser.ts';
 import type { GatewayResponses } from '../queries.ts';
 

@@ -1,7 +1,7 @@
 /** Adds the gateway's copy of the committed overrides to the node reports that a remote client gets. */
 
-import type { Order } from '../../../protocol/district/log/operator-orders.ts';
 import { REPORTED_ORDERS_MAX } from '../../../protocol/district/events/status-messages.ts';
+import type { Order } from '../../../protocol/district/log/operator-orders.ts';
 import type { RelayedMessage } from '../queries.ts';
 
 /**

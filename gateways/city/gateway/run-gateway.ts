@@ -6,9 +6,9 @@
 
 import { randomUUID } from 'node:crypto';
 import type { District } from '../../../protocol/district/resolved-district.ts';
+import { type JoinOptions, withObserver } from '../../../runtime/district/operator/observer.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { persistGatewayKeys } from '../../../runtime/keys/gateway-key.ts';
-import { type JoinOptions, withObserver } from '../../../runtime/district/operator/observer.ts';
 import { connectPersistently, type NatsOptions } from '../client/connection.ts';
 import { Gateway } from '../gateway.ts';
 import { CorridorMember } from './corridor-member.ts';

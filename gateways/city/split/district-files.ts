@@ -4,7 +4,10 @@ import { join } from 'node:path';
 import { formatProblemPath } from '../../../protocol/assert.ts';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
-import { relativeSchemaPath, toDistrictOutput } from '../../../runtime/district/files/district-writer.ts';
+import {
+  relativeSchemaPath,
+  toDistrictOutput,
+} from '../../../runtime/district/files/district-writer.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import {
   assertReplaceable,

@@ -2,11 +2,12 @@
  * Splits a city into self-contained district files. Each file contains the district's share of the
  * plans and the streets that cross its borders.
  */
+
+import { type Discovery, discoveryDefault } from '../../../protocol/cluster/timing.ts';
 import type { Border, DistrictFile, Link } from '../../../protocol/district/district.ts';
 import { numbersOf } from '../../../protocol/district/numbers.ts';
 import { restrictTimetable } from '../../../protocol/district/plan-timetable.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
-import { type Discovery, discoveryDefault } from '../../../protocol/cluster/timing.ts';
 import type { Vertex } from './bisection.ts';
 import { computeCoupling } from './coupling.ts';
 import { partition } from './partition.ts';

@@ -2,13 +2,17 @@
  * The active alarms of the district, from the reports that the nodes push. The alarms of a node
  * that has stopped reporting stay active, because nothing is known about their end.
  */
-import { concernsIntersection } from '../../../protocol/district/status/alarm-rows.ts';
+
 import { definitionOf } from '../../../protocol/alarm-table.ts';
 import { applyAlarmChange, type DistrictAlarm } from '../../../protocol/alarms.ts';
 import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
-import { AlarmWatch, type TimedAlarmChange } from '../../../runtime/district/operator/alarm-watch.ts';
+import { concernsIntersection } from '../../../protocol/district/status/alarm-rows.ts';
+import {
+  AlarmWatch,
+  type TimedAlarmChange,
+} from '../../../runtime/district/operator/alarm-watch.ts';
 import { CONTACT_TIMEOUT_MS } from './node-reports.ts';
 
 /** True if an alarm is reported at this intersection. */

@@ -9,11 +9,11 @@ import type { DistrictAlarm } from '../../../protocol/alarms.ts';
 import { isGreen, type Lamp } from '../../../protocol/cabinet/lamp.ts';
 import type { SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { InboundMessage } from '../../../protocol/cluster/event.ts';
-import { planOf } from '../../../protocol/district/log/free-plans.ts';
 import type { Preemption, State } from '../../../protocol/cluster/log-commands.ts';
-import type { Order } from '../../../protocol/district/log/operator-orders.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import { planOf } from '../../../protocol/district/log/free-plans.ts';
+import type { Order } from '../../../protocol/district/log/operator-orders.ts';
 import {
   type DistrictNumbers,
   type IntersectionNumbers,
@@ -22,7 +22,10 @@ import {
 import { cycleTimingOf, markFreeIntersections } from '../../../protocol/district/plan.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
-import type { ExpectedChange, GroupForecast } from '../../../protocol/district/status/signal-forecast.ts';
+import type {
+  ExpectedChange,
+  GroupForecast,
+} from '../../../protocol/district/status/signal-forecast.ts';
 import { VERSION } from '../../../runtime/version.ts';
 import type {
   BinarySignal,

@@ -8,9 +8,9 @@ import type { Emitted, InboundMessage } from '../../../protocol/cluster/event.ts
 import { messages } from '../../../protocol/cluster/messages.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
-import { persistGatewayKeys } from '../../../runtime/keys/gateway-key.ts';
 import type { TimedAlarmChange } from '../../../runtime/district/operator/alarm-watch.ts';
 import { type JoinOptions, withObserver } from '../../../runtime/district/operator/observer.ts';
+import { persistGatewayKeys } from '../../../runtime/keys/gateway-key.ts';
 import { ActiveAlarms, isReportedAt } from './active-alarms.ts';
 import { DistrictAccess } from './district-access.ts';
 import { SiteRunner } from './site-runner.ts';

@@ -4,8 +4,8 @@
  */
 import { realClock } from '../../../actors/bus/clock.ts';
 import { isLampOrder } from '../../../machines/district/commands/overrides.ts';
-import { buildAcknowledgementRecord } from '../../../protocol/district/log/preempt-clear.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import { buildAcknowledgementRecord } from '../../../protocol/district/log/preempt-clear.ts';
 import { commands, type SupportedCommand } from '../exchange-list/commands.ts';
 import type { Controller } from '../exchange-list/controller.ts';
 import {

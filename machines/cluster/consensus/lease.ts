@@ -50,8 +50,8 @@ import type {
 } from '../../../protocol/cluster/event.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import { ALL, type LeaseReadRequest } from '../../../protocol/cluster/requests.ts';
-import { type LeaseBound, maxLeaseBound } from '../../../protocol/cluster/timing-change.ts';
 import type { Timing } from '../../../protocol/cluster/timing.ts';
+import { type LeaseBound, maxLeaseBound } from '../../../protocol/cluster/timing-change.ts';
 import { isMajority, isVoter } from './quorum.ts';
 
 /**

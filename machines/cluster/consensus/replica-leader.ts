@@ -19,10 +19,10 @@ import {
   VOTERS_MAX,
   type Voter,
 } from '../../../protocol/cluster/log-commands.ts';
-import type { Origin } from '../../../protocol/district/log/registers.ts';
 import { ALL } from '../../../protocol/cluster/requests.ts';
 import { validateActiveContract } from '../../../protocol/cluster/timing-change.ts';
 import { digestOf } from '../../../protocol/digest.ts';
+import type { Origin } from '../../../protocol/district/log/registers.ts';
 import { lookUp, withKey } from '../../collections/immutable-map.ts';
 import {
   buildFollowUp,

@@ -4,8 +4,8 @@ import type { Emitted, InboundMessageOf, Only } from '../../../protocol/cluster/
 import { ALL_TO_ALL_MAX } from '../../../protocol/cluster/membership-messages.ts';
 import type { Message } from '../../../protocol/cluster/messages.ts';
 import { ALL, type Send } from '../../../protocol/cluster/requests.ts';
-import type { ContractState } from '../../../protocol/cluster/timing-change.ts';
 import type { Contract, Timing } from '../../../protocol/cluster/timing.ts';
+import type { ContractState } from '../../../protocol/cluster/timing-change.ts';
 import type { Pairs } from '../../collections/immutable-map.ts';
 import type { Digests } from './compatible-contracts.ts';
 

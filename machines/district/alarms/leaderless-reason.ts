@@ -2,8 +2,9 @@
  * Explains why a node has no leader: what it has observed of the voters, and then the likely causes.
  * An application's members pass the text on, so it names neither lamps nor commands.
  */
-import { formatNames } from '../../../protocol/district/status/alarm-rows.ts';
+
 import type { CauseOf } from '../../../protocol/alarm-table.ts';
+import { formatNames } from '../../../protocol/district/status/alarm-rows.ts';
 import type { VoterStatus } from '../../../protocol/quorum-status.ts';
 import type { NodeView } from './watcher.ts';
 

@@ -3,9 +3,9 @@
 import { formatProblemPath } from '../../../protocol/assert.ts';
 import { MEMBERS_MAX, type Member, type State } from '../../../protocol/cluster/log-commands.ts';
 import { byNode, descriptionOf, isRetired } from '../../../protocol/cluster/roster.ts';
+import { contractDifferences } from '../../../protocol/cluster/timing.ts';
 import { checkIntersection } from '../../../protocol/district/check-intersection.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
-import { contractDifferences } from '../../../protocol/cluster/timing.ts';
 import type { CommandHandlers } from './command-handler.ts';
 import { digestDescription } from './file-values.ts';
 

@@ -2,9 +2,10 @@
  * Tracks which nodes of a shared intersection have loaded its new description.
  * `intersection-change.ts` has the safety argument.
  */
-import type { Changeover } from '../../../protocol/district/log/intersection-change.ts';
+
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { descriptionOf } from '../../../protocol/cluster/roster.ts';
+import type { Changeover } from '../../../protocol/district/log/intersection-change.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { CommandHandlers } from './command-handler.ts';
 

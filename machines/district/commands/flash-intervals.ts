@@ -19,9 +19,9 @@
 
 import type { Decoded } from '../../../protocol/cluster/decoded-command.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
+import { descriptionOf } from '../../../protocol/cluster/roster.ts';
 import { type Order, orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
 import type { Interval } from '../../../protocol/district/log/right-of-way.ts';
-import { descriptionOf } from '../../../protocol/cluster/roster.ts';
 import { isShared, nodesOf } from '../../../protocol/district/queries.ts';
 import { validateNoChangeover } from './changeovers.ts';
 import type { CommandHandlers } from './command-handler.ts';

@@ -10,9 +10,9 @@ import {
   type Merges,
   type Receipt,
 } from '../../../protocol/cluster/merge-record.ts';
-import { ACKNOWLEDGEMENT_ID, MERGE_STEP_ID } from '../../../protocol/district/log/preempt-clear.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import { ACKNOWLEDGEMENT_ID, MERGE_STEP_ID } from '../../../protocol/district/log/preempt-clear.ts';
 import type { CommandHandlers } from './command-handler.ts';
 
 const NO_MERGES: Merges = { records: 0, directions: [], receipts: [], disputes: [], conflicts: [] };

@@ -6,6 +6,10 @@
 
 import { readAudit } from '../../../protocol/cluster/audit.ts';
 import { type Command, MEMBERS_MAX, type State } from '../../../protocol/cluster/log-commands.ts';
+import { descriptionOf } from '../../../protocol/cluster/roster.ts';
+import { omit } from '../../../protocol/collections.ts';
+import { canonicalJson } from '../../../protocol/digest.ts';
+import type { Intersection } from '../../../protocol/district/district.ts';
 import {
   ORDERS_MAX,
   type Order,
@@ -15,10 +19,6 @@ import {
   targetsOf,
 } from '../../../protocol/district/log/operator-orders.ts';
 import { formatTargets } from '../../../protocol/district/log/order-text.ts';
-import { descriptionOf } from '../../../protocol/cluster/roster.ts';
-import { omit } from '../../../protocol/collections.ts';
-import { canonicalJson } from '../../../protocol/digest.ts';
-import type { Intersection } from '../../../protocol/district/district.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { Register } from '../registers/register-definition.ts';
 import {

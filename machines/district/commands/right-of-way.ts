@@ -42,6 +42,10 @@
  *   not account for messages that are still in flight.
  */
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
+import { descriptionOf } from '../../../protocol/cluster/roster.ts';
+import { maxDriftMs, type Timing } from '../../../protocol/cluster/timing.ts';
+import { conflictsOf } from '../../../protocol/district/check-intersection.ts';
+import type { Intersection } from '../../../protocol/district/district.ts';
 import { orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
 import type {
   Grant,
@@ -50,11 +54,7 @@ import type {
   RightOfWay,
   Timescale,
 } from '../../../protocol/district/log/right-of-way.ts';
-import { descriptionOf } from '../../../protocol/cluster/roster.ts';
-import { conflictsOf } from '../../../protocol/district/check-intersection.ts';
-import type { Intersection } from '../../../protocol/district/district.ts';
 import { isShared, nodesOf } from '../../../protocol/district/queries.ts';
-import { maxDriftMs, type Timing } from '../../../protocol/cluster/timing.ts';
 import { memoise } from '../../../protocol/memoise.ts';
 import { validateNoChangeover } from './changeovers.ts';
 import type { CommandHandlers } from './command-handler.ts';

@@ -12,10 +12,10 @@
  * may already have been rewired. At a shared intersection, all cabinets must run one description.
  */
 
-import { listDifferences } from '../../../protocol/district/change/differences.ts';
-import { hasSameNodes, hasSameWiring } from '../../../protocol/district/change/wiring.ts';
 import type { CommandRecord, State, Voter } from '../../../protocol/cluster/log-commands.ts';
 import { descriptionOf, isRetired, isSameVoter } from '../../../protocol/cluster/roster.ts';
+import { listDifferences } from '../../../protocol/district/change/differences.ts';
+import { hasSameNodes, hasSameWiring } from '../../../protocol/district/change/wiring.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
 import type { StoredLog } from '../../cluster/consensus/replica-state.ts';

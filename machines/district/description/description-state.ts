@@ -3,9 +3,9 @@
  * functions for `description.ts`.
  */
 
-import { listDifferences } from '../../../protocol/district/change/differences.ts';
 import type { State, Voter } from '../../../protocol/cluster/log-commands.ts';
 import { digestOf } from '../../../protocol/digest.ts';
+import { listDifferences } from '../../../protocol/district/change/differences.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { isShared, nodesOf } from '../../../protocol/district/queries.ts';
 import { suggestCommand } from '../../../protocol/suggested-command.ts';

@@ -17,10 +17,13 @@
 import { assertEvent, assign, emit, enqueueActions, not, setup } from 'xstate';
 import type { Lamp, Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { Emitted, FactOf } from '../../../protocol/cluster/event.ts';
-import type { Changeover } from '../../../protocol/district/log/intersection-change.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { Changeover } from '../../../protocol/district/log/intersection-change.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
-import { type LossStatus, mayHaveLostOrder } from '../../../protocol/district/status/startup-status.ts';
+import {
+  type LossStatus,
+  mayHaveLostOrder,
+} from '../../../protocol/district/status/startup-status.ts';
 import { findChangeover } from '../commands/changeovers.ts';
 import type { AgreedDescription } from './description-choice.ts';
 import {

@@ -21,10 +21,10 @@ import type { Emitted, FactOf } from '../../../protocol/cluster/event.ts';
 import type { Command, Member, State } from '../../../protocol/cluster/log-commands.ts';
 import { ROSTER_DIFFERS } from '../../../protocol/cluster/refusal-codes.ts';
 import { descriptionOf, isRetired } from '../../../protocol/cluster/roster.ts';
+import type { Timing } from '../../../protocol/cluster/timing.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Intersection, Link } from '../../../protocol/district/district.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
-import type { Timing } from '../../../protocol/cluster/timing.ts';
 import { type StatusInput, type StoreStatus, withholdsFile } from './startup-status.ts';
 
 export interface EnrolmentInput extends StatusInput {

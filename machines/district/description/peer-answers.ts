@@ -6,9 +6,9 @@
 import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { VIEW_MAX } from '../../../protocol/cluster/membership-messages.ts';
-import type { Order } from '../../../protocol/district/log/operator-orders.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { Order } from '../../../protocol/district/log/operator-orders.ts';
 
 export interface LogPosition {
   readonly index: number;

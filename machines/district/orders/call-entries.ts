@@ -3,9 +3,9 @@
  * be committed much later, and whether it has been renewed. Pure helper functions for `replica.ts`.
  */
 
-import { isNetworkCall } from '../../../protocol/district/log/calls.ts';
 import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import type { Command, Entry } from '../../../protocol/cluster/log-commands.ts';
+import { isNetworkCall } from '../../../protocol/district/log/calls.ts';
 import type { LogPosition } from '../replicated-state/log-replay.ts';
 
 /** The entries after index `offset`. */

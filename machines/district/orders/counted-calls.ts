@@ -2,13 +2,14 @@
  * The calls over the network that a node counts down, and what the log and its peers tell it about
  * their age. Pure helper functions for `calls.ts`.
  */
+
+import type { FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
+import { canonicalJson } from '../../../protocol/digest.ts';
 import {
   isNetworkCall,
   type NetworkCall,
   PRIORITY_CALLS_MAX,
 } from '../../../protocol/district/log/calls.ts';
-import type { FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
-import { canonicalJson } from '../../../protocol/digest.ts';
 import { computeCallPeriod, isSameTarget, type Period } from './active-calls.ts';
 import { convertStart, type KnownStart } from './call-starts.ts';
 import { type Countdown, computeLeftMs } from './countdowns.ts';

@@ -24,9 +24,9 @@
  */
 import { assertEvent, assign, enqueueActions, setup } from 'xstate';
 import type { Emitted, FactOf } from '../../../protocol/cluster/event.ts';
-import type { Order } from '../../../protocol/district/log/operator-orders.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { Order } from '../../../protocol/district/log/operator-orders.ts';
 import { isTimed } from '../commands/overrides.ts';
 import { isSuperseded } from '../replicated-state/log-replay.ts';
 import {

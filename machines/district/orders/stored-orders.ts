@@ -9,9 +9,10 @@
  * A store may also hold overrides ahead of its log: those that a merge has carried over, and those
  * that a repair has added. They apply instead, until the log reaches their position.
  */
-import type { Order } from '../../../protocol/district/log/operator-orders.ts';
+
 import type { StoredLog } from '../../../protocol/cluster/stored-log.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { Order } from '../../../protocol/district/log/operator-orders.ts';
 import { apply, initialState } from '../replicated-state/apply-command.ts';
 import { findStoredEnd } from '../replicated-state/log-replay.ts';
 

@@ -6,8 +6,8 @@
  * log keeps its effect. The reducer only copies it into an override.
  */
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
-import { formatTargets } from '../../../protocol/district/log/order-text.ts';
 import { digestOf } from '../../../protocol/digest.ts';
+import { formatTargets } from '../../../protocol/district/log/order-text.ts';
 import {
   type GiveOrderCommand,
   identifyOrder,

@@ -16,9 +16,9 @@ import {
   ORDERS_CHANGED,
   ROSTER_DIFFERS,
 } from '../../../protocol/cluster/refusal-codes.ts';
-import type { Origin } from '../../../protocol/district/log/registers.ts';
 import { isOutdatedNode } from '../../../protocol/cluster/required-features.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
+import type { Origin } from '../../../protocol/district/log/registers.ts';
 import { findUnknownPlans } from '../../../protocol/district/plan-timetable.ts';
 import { findRosterDifferences } from '../commands/admission.ts';
 import { findRenewal } from '../orders/call-entries.ts';

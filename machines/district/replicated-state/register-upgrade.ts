@@ -8,7 +8,6 @@
  */
 
 import { isCommonFeature } from '../../../protocol/cluster/features.ts';
-import { createAdoptCommand } from '../../../protocol/district/log/free-plans.ts';
 import {
   type Command,
   type RegisterKind,
@@ -16,6 +15,9 @@ import {
   requestIdOf,
   type State,
 } from '../../../protocol/cluster/log-commands.ts';
+import { VACANT } from '../../../protocol/cluster/roster.ts';
+import { digestOf } from '../../../protocol/digest.ts';
+import { createAdoptCommand } from '../../../protocol/district/log/free-plans.ts';
 import type { Order } from '../../../protocol/district/log/operator-orders.ts';
 import type {
   Origin,
@@ -23,8 +25,6 @@ import type {
   SuspendedRegisters,
   Target,
 } from '../../../protocol/district/log/registers.ts';
-import { VACANT } from '../../../protocol/cluster/roster.ts';
-import { digestOf } from '../../../protocol/digest.ts';
 import { digestDescription } from '../commands/file-values.ts';
 import { orderTargetOf, withSuspended } from '../commands/overrides.ts';
 import { markPlanReleased, operatorPlanOf } from '../commands/plan-ids.ts';

@@ -33,8 +33,8 @@ import {
   type LocalClock,
   type TimeSource,
 } from '../../../protocol/cluster/time-base.ts';
-import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Timing } from '../../../protocol/cluster/timing.ts';
+import { canonicalJson } from '../../../protocol/digest.ts';
 import { lookUp, withKey, withoutKey } from '../../collections/immutable-map.ts';
 import { hasCorridorPlan } from '../commands/plan-ids.ts';
 import { applyEventToState } from '../replicated-state/apply-command.ts';

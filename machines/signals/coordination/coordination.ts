@@ -23,10 +23,10 @@
 
 import { assertEvent, assign, enqueueActions, setup } from 'xstate';
 import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
+import type { Timing } from '../../../protocol/cluster/timing.ts';
 import { createAdoptCommand, planOf } from '../../../protocol/district/log/free-plans.ts';
 import type { ConfiguredPlan, Plan } from '../../../protocol/district/plan.ts';
 import { resolveSchedule } from '../../../protocol/district/schedule.ts';
-import type { Timing } from '../../../protocol/cluster/timing.ts';
 import { withPair } from '../../collections/immutable-map.ts';
 import { hasCorridorPlan, isPlanReleased } from '../../district/commands/plan-ids.ts';
 import { applyEventToState, initialState } from '../../district/replicated-state/apply-command.ts';

@@ -15,15 +15,18 @@
  */
 
 import type { FactOf } from '../../../protocol/cluster/event.ts';
-import { planOf } from '../../../protocol/district/log/free-plans.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Days } from '../../../protocol/district/calendar.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import { planOf } from '../../../protocol/district/log/free-plans.ts';
 import type { ConfiguredPlan, Plan } from '../../../protocol/district/plan.ts';
 import { followsPlan, nodesOf } from '../../../protocol/district/queries.ts';
-import type { ExclusionReason, RetimingExclusion } from '../../../protocol/district/status/retiming-exclusion.ts';
+import type {
+  ExclusionReason,
+  RetimingExclusion,
+} from '../../../protocol/district/status/retiming-exclusion.ts';
 import type { Pairs } from '../../collections/immutable-map.ts';
 import {
   appendSuffix,

@@ -17,8 +17,8 @@
  */
 import { and, assertEvent, assign, emit, enqueueActions, not, or, setup } from 'xstate';
 import type { Emitted, FactOf } from '../../../protocol/cluster/event.ts';
-import { orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import { orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
 import { type CallTiming, findExpiredCalls } from '../../district/orders/active-calls.ts';

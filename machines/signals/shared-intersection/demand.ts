@@ -25,9 +25,9 @@
  */
 import { assertEvent, assign, enqueueActions, not, or, setup, stateIn } from 'xstate';
 import type { Emitted, FactOf } from '../../../protocol/cluster/event.ts';
+import type { Timing } from '../../../protocol/cluster/timing.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
-import type { Timing } from '../../../protocol/cluster/timing.ts';
 import { sortedKeys } from '../../collections/immutable-map.ts';
 import {
   applyCabinetInput,

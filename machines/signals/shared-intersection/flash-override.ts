@@ -8,8 +8,8 @@
  * before the interval ends.
  */
 
-import { orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
 import type { Flash } from '../../../protocol/cluster/requests.ts';
+import { orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
 
 import { findFlashOrder } from '../../district/commands/flash-intervals.ts';
 import { rightOf } from '../../district/commands/right-of-way.ts';

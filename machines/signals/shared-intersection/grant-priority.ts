@@ -16,8 +16,8 @@
  * green would have to be cancelled and rescheduled, as for an emergency vehicle.
  */
 
-import type { Grant, Interval, RightOfWay } from '../../../protocol/district/log/right-of-way.ts';
 import type { Group } from '../../../protocol/district/district.ts';
+import type { Grant, Interval, RightOfWay } from '../../../protocol/district/log/right-of-way.ts';
 import { greenGroupsOf } from '../../../protocol/district/queries.ts';
 import {
   computeClearTimeMs,

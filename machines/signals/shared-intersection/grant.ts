@@ -6,16 +6,16 @@
  */
 
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
+import type { Timing } from '../../../protocol/cluster/timing.ts';
+import type { Group, Intersection, Stage } from '../../../protocol/district/district.ts';
+import { computeExitAmberMs, exitRedMsOf } from '../../../protocol/district/flash-displays.ts';
 import type {
   Grant,
   Interval,
   RightOfWay,
   Timescale,
 } from '../../../protocol/district/log/right-of-way.ts';
-import type { Group, Intersection, Stage } from '../../../protocol/district/district.ts';
-import { computeExitAmberMs, exitRedMsOf } from '../../../protocol/district/flash-displays.ts';
 import { greenGroupsOf, nodesOf } from '../../../protocol/district/queries.ts';
-import type { Timing } from '../../../protocol/cluster/timing.ts';
 import { computeIntergreenGapMs, computeLongestGapMs } from '../../district/commands/lease-gaps.ts';
 import {
   computeClearTimeMs,

@@ -19,9 +19,9 @@
  *   was in.
  */
 
-import type { RightOfWay } from '../../../protocol/district/log/right-of-way.ts';
 import type { Intersection, Stage } from '../../../protocol/district/district.ts';
 import { computeExitAmberMs } from '../../../protocol/district/flash-displays.ts';
+import type { RightOfWay } from '../../../protocol/district/log/right-of-way.ts';
 import { greenGroupsOf, nodesOf } from '../../../protocol/district/queries.ts';
 import {
   computeClearTimeMs,

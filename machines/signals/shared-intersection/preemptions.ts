@@ -9,8 +9,8 @@
  */
 import type { FactOf } from '../../../protocol/cluster/event.ts';
 import type { Preemption, State } from '../../../protocol/cluster/log-commands.ts';
-import type { Interval } from '../../../protocol/district/log/right-of-way.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { Interval } from '../../../protocol/district/log/right-of-way.ts';
 import { lookUp } from '../../collections/immutable-map.ts';
 import {
   computeClearTimeMs,

@@ -10,9 +10,9 @@
 import { decodeCommand } from '../../../protocol/cluster/decoded-command.ts';
 import type { FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
+import type { Timing } from '../../../protocol/cluster/timing.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../../protocol/district/queries.ts';
-import type { Timing } from '../../../protocol/cluster/timing.ts';
 import { lookUp, sortedKeys, withoutKey } from '../../collections/immutable-map.ts';
 import { rightOf } from '../../district/commands/right-of-way.ts';
 import {

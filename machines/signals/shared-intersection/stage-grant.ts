@@ -7,8 +7,9 @@
  * command may be the last that the nodes receive, so each one is safe on its own: every green has
  * its minimum, and no permissive turn ends before its oncoming green.
  */
-import type { Grant, RightOfWay } from '../../../protocol/district/log/right-of-way.ts';
+
 import type { Group, Stage } from '../../../protocol/district/district.ts';
+import type { Grant, RightOfWay } from '../../../protocol/district/log/right-of-way.ts';
 import { greenGroupsOf } from '../../../protocol/district/queries.ts';
 import { findEndingGroups } from '../intersection-model/ending-groups.ts';
 import { type GreenTimes, openGreenOf } from '../intersection-model/green-times.ts';

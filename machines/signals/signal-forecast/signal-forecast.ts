@@ -8,7 +8,10 @@
  * time, and the earliest time would always be limited to the end of the next minimum green.
  */
 import { isGreen } from '../../../protocol/cabinet/lamp.ts';
-import type { ExpectedChange, GroupForecast } from '../../../protocol/district/status/signal-forecast.ts';
+import type {
+  ExpectedChange,
+  GroupForecast,
+} from '../../../protocol/district/status/signal-forecast.ts';
 import { findCycle } from '../signal-control/actuated/actuated-coordination.ts';
 import { isSensorDriven } from '../signal-control/adaptive/sensor-control.ts';
 import { activePreemption } from '../signal-control/stages/preemption-calls.ts';

@@ -5,14 +5,14 @@
  */
 import type { AlarmKind } from '../../alarm-table.ts';
 import type { Alarm } from '../../alarms.ts';
-import { createAcceptLossCommand } from '../status/startup-status.ts';
+import { MERGE_SUBJECT } from '../../cluster/merge-record.ts';
 import {
   completeCommands,
   type Invocation,
   type SuggestedCommand,
   suggestCommand,
 } from '../../suggested-command.ts';
-import { MERGE_SUBJECT } from '../../cluster/merge-record.ts';
+import { createAcceptLossCommand } from '../status/startup-status.ts';
 
 export const HISTORY_COMMAND: SuggestedCommand = { name: 'history' };
 export const ACCEPT_MERGE_COMMAND: SuggestedCommand = {

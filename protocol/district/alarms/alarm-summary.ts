@@ -3,14 +3,15 @@
  * and intersection on the other side, and for each node without a leader. It becomes one row for
  * each side, such as `n2 and n3 cannot reach n1 and n4, and have no leader`.
  */
-import { formatAlarm, formatNames, type MergedAlarm } from '../status/alarm-rows.ts';
+
 import {
   adviseFlash,
   describeLostSignals,
   FALLBACK_EXCEPTIONS,
 } from '../../cabinet/fallback-notice.ts';
-import { createAcceptLossCommand, describeWait, isWaiting } from '../status/startup-status.ts';
 import { completeCommands, type Invocation } from '../../suggested-command.ts';
+import { formatAlarm, formatNames, type MergedAlarm } from '../status/alarm-rows.ts';
+import { createAcceptLossCommand, describeWait, isWaiting } from '../status/startup-status.ts';
 import { explainAlarm } from './alarm-advice.ts';
 
 /** Maximum number of different reasons that a row lists. */

@@ -4,7 +4,10 @@
  * matrix is judged by what it permits. The tables name every field of the schema, so a new field
  * does not compile until it is classified.
  */
+
+import { contractDifferences } from '../../cluster/timing.ts';
 import { canonicalJson } from '../../digest.ts';
+import { formatSeconds } from '../../time-span.ts';
 import type { Group, Intersection } from '../district.ts';
 import { greenGroupsOf } from '../queries.ts';
 import {
@@ -17,8 +20,6 @@ import {
   opposingPairsOf,
   statedIntergreenS,
 } from '../signal-rules.ts';
-import { contractDifferences } from '../../cluster/timing.ts';
-import { formatSeconds } from '../../time-span.ts';
 
 /**
  * - `relaxing`: removes a conflict or a rule, or shortens a time. Needs a separate confirmation.

@@ -1,12 +1,17 @@
 /** The messages about traffic: calls, demand, arrivals and the control status. */
 
-import { GROUPS_MAX } from '../district.ts';
-import { count, Type } from '../../schema.ts';
-import { CALLS_MAX, callKindSchema } from '../log/calls.ts';
 import { omitsHistory } from '../../cluster/consensus-messages.ts';
 import { entityId, flowFields, milliseconds, text } from '../../cluster/event-fields.ts';
 import { nameSchema } from '../../cluster/log-commands.ts';
-import { type MessageDefinition, optional, reply, required } from '../../cluster/message-definition.ts';
+import {
+  type MessageDefinition,
+  optional,
+  reply,
+  required,
+} from '../../cluster/message-definition.ts';
+import { count, Type } from '../../schema.ts';
+import { GROUPS_MAX } from '../district.ts';
+import { CALLS_MAX, callKindSchema } from '../log/calls.ts';
 
 /** Maximum duration of an operator's subscription to lamp status, in milliseconds. */
 export const SUBSCRIPTION_MS_MAX = 3_600_000;

@@ -1,6 +1,5 @@
 /** The messages by which a node that lacks the log compares its file with the district. */
 
-import { Type } from '../../schema.ts';
 import { digest, entityId } from '../../cluster/event-fields.ts';
 import { commandRecordSchema, nameSchema } from '../../cluster/log-commands.ts';
 import {
@@ -11,6 +10,7 @@ import {
   optional,
   required,
 } from '../../cluster/message-definition.ts';
+import { Type } from '../../schema.ts';
 import { ORDERS_MAX, orderSchema } from '../log/operator-orders.ts';
 
 export const startupMessages = {

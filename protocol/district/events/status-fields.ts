@@ -4,10 +4,10 @@
  * `statusReaders` in `machines/node.ts` reads the values.
  */
 
-import type { Static, TSchema } from '../../schema.ts';
-import { describeStartupStatus, isWaiting } from '../status/startup-status.ts';
 import { nameSchema } from '../../cluster/log-commands.ts';
 import { optional } from '../../cluster/message-definition.ts';
+import type { Static, TSchema } from '../../schema.ts';
+import { describeStartupStatus, isWaiting } from '../status/startup-status.ts';
 
 export interface StatusField<S extends TSchema = TSchema> {
   /** Bound its size, because every status report carries the value. */

@@ -2,17 +2,8 @@
 
 import { ALARMS_MAX, alarmSchema, ENDED_ALARMS_MAX, endedAlarmSchema } from '../../alarms.ts';
 import { lampSchema } from '../../cabinet/lamp.ts';
-import { modeReportSchema } from '../status/control-mode.ts';
-import { GROUPS_MAX } from '../district.ts';
-import { scheduleStatusSchema } from '../schedule-status.ts';
-import { quorumStatusSchema } from '../../quorum-status.ts';
-import { retimingExclusionsSchema } from '../status/retiming-exclusion.ts';
-import { count, recordOf, Type } from '../../schema.ts';
-import { groupForecastSchema } from '../status/signal-forecast.ts';
-import { CALLS_MAX, callStatusSchema } from '../log/calls.ts';
 import { CHUNK_CHARS_MAX, SNAPSHOT_CHARS_MAX } from '../../cluster/consensus-messages.ts';
 import { entityId, milliseconds } from '../../cluster/event-fields.ts';
-import { descriptionStatusSchema } from '../log/intersection-change.ts';
 import { nameSchema } from '../../cluster/log-commands.ts';
 import {
   district,
@@ -21,9 +12,18 @@ import {
   reply,
   required,
 } from '../../cluster/message-definition.ts';
-import { ORDERS_MAX, orderSchema } from '../log/operator-orders.ts';
-import { statusProperties } from './status-fields.ts';
 import { timeBaseStatusSchema } from '../../cluster/time-base.ts';
+import { quorumStatusSchema } from '../../quorum-status.ts';
+import { count, recordOf, Type } from '../../schema.ts';
+import { GROUPS_MAX } from '../district.ts';
+import { CALLS_MAX, callStatusSchema } from '../log/calls.ts';
+import { descriptionStatusSchema } from '../log/intersection-change.ts';
+import { ORDERS_MAX, orderSchema } from '../log/operator-orders.ts';
+import { scheduleStatusSchema } from '../schedule-status.ts';
+import { modeReportSchema } from '../status/control-mode.ts';
+import { retimingExclusionsSchema } from '../status/retiming-exclusion.ts';
+import { groupForecastSchema } from '../status/signal-forecast.ts';
+import { statusProperties } from './status-fields.ts';
 
 /** Maximum number of overrides in a leader's status report. */
 export const REPORTED_ORDERS_MAX = 500;

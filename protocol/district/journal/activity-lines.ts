@@ -6,8 +6,8 @@
 
 import { isFlashing, type Lamps } from '../../cabinet/lamp.ts';
 import type { Reading } from '../../cabinet/sensor-readings.ts';
-import { holdSchema, terminationSchema } from '../status/green-reasons.ts';
 import { type Static, Type } from '../../schema.ts';
+import { holdSchema, terminationSchema } from '../status/green-reasons.ts';
 import { groupForecastSchema } from '../status/signal-forecast.ts';
 
 /** Maximum number of detectors in a line. Further detectors are not listed. */

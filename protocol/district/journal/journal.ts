@@ -8,9 +8,9 @@ import { lampSchema } from '../../cabinet/lamp.ts';
 import type { Fact } from '../../cluster/event.ts';
 import { facts } from '../../cluster/local-events.ts';
 import { type VoteRefusalCode, voteRefusalCodeSchema } from '../../cluster/reason-codes.ts';
-import { type ModeReport, modeReportSchema } from '../status/control-mode.ts';
-import { type Plan, planSchema } from '../plan.ts';
 import { recordOf, type Static, Type } from '../../schema.ts';
+import { type Plan, planSchema } from '../plan.ts';
+import { type ModeReport, modeReportSchema } from '../status/control-mode.ts';
 import { type ActivityRecord, activityFields } from './activity-lines.ts';
 import { type InjectedFault, injectedFaultSchema } from './injected-fault.ts';
 import {

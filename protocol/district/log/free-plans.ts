@@ -2,8 +2,9 @@
  * Carries the `free` marks of a plan beside it in the log and the replicated state. Stored logs
  * hold this form, signatures cover it, and the previous release reads no other.
  */
-import type { Plan } from '../plan.ts';
+
 import { type Static, Type } from '../../schema.ts';
+import type { Plan } from '../plan.ts';
 
 export const freeIntersectionsSchema = Type.Object(
   {

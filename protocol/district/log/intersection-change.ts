@@ -5,8 +5,9 @@
  * A change is an optional field of `district.admit`, and its confirmation one of `order.ready`.
  * Stored logs hold this form, signatures cover it, and the previous release decodes no other.
  */
-import { GROUPS_MAX, idSchema } from '../district.ts';
+
 import { type Static, Type } from '../../schema.ts';
+import { GROUPS_MAX, idSchema } from '../district.ts';
 
 const digest = (description: string) => Type.String({ pattern: '^[0-9a-f]{16}$', description });
 

@@ -6,9 +6,10 @@
  * A timed override states its duration, which every node counts down (`machines/district/orders`). Its
  * expiry time is for display, and identifies the override when it is removed.
  */
-import { idSchema } from '../district.ts';
-import { type Static, Type } from '../../schema.ts';
+
 import { auditFields } from '../../cluster/audit.ts';
+import { type Static, Type } from '../../schema.ts';
+import { idSchema } from '../district.ts';
 
 /** Maximum number of operator overrides per intersection. Further overrides are rejected. */
 export const ORDERS_MAX = 300;

@@ -4,8 +4,9 @@
  * times are measured on the leader's clock, so the state also describes the clock of each term's
  * leader. `machines/district/commands/right-of-way.ts` contains the rules for granting leases.
  */
-import { idSchema, STAGES_MAX } from '../district.ts';
+
 import { count, type Static, Type } from '../../schema.ts';
+import { idSchema, STAGES_MAX } from '../district.ts';
 
 const timestamp = Type.Number({
   description:

@@ -1,6 +1,10 @@
 /** What keeps an operator command from taking effect. Commands and `status` print it with `--json`. */
 
-import { completeCommands, type Invocation, type SuggestedCommand } from '../../suggested-command.ts';
+import {
+  completeCommands,
+  type Invocation,
+  type SuggestedCommand,
+} from '../../suggested-command.ts';
 
 export interface Obstacle {
   /** The first four kinds concern the whole district, and the others one intersection. */

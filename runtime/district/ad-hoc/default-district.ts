@@ -4,16 +4,16 @@
  * so that a command for a stopped district never goes to another cluster.
  */
 import { cabinetSocket, isListening } from '../../../cabinet/host/address.ts';
-import { formatNames } from '../../../protocol/district/status/alarm-rows.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
-import { readDistrict, shippedDistrict } from '../files/district-file.ts';
+import { formatNames } from '../../../protocol/district/status/alarm-rows.ts';
 import { OperatorError } from '../../files/operator-error.ts';
 import { isHolderFile } from '../../keys/holders/holder-file.ts';
 import { readAnyKeyFile } from '../../keys/key-file.ts';
 import type { KeyOptions } from '../../keys/keyring.ts';
 import { multicastAdvice } from '../../multicast-advice.ts';
 import type { NetworkOptions } from '../../network-options.ts';
+import { readDistrict, shippedDistrict } from '../files/district-file.ts';
 import { type Probe, probeDistrict } from '../operator/district-probe.ts';
 import { AD_HOC_IDS, createAdHocDistrict, isAdHoc } from './district.ts';
 

@@ -3,9 +3,10 @@
  * `xK` on a straight road. The district has its own name and discovery port, from which the
  * addresses of lamp drivers are derived too, so it never meets a configured district.
  */
+
+import { discoveryDefault, lan } from '../../../protocol/cluster/timing.ts';
 import type { Intersection, Link } from '../../../protocol/district/district.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
-import { discoveryDefault, lan } from '../../../protocol/cluster/timing.ts';
 import { OperatorError } from '../../files/operator-error.ts';
 
 const NAME = 'greenwave-ad-hoc';

@@ -10,20 +10,23 @@ import { randomInt } from 'node:crypto';
 import { join } from 'node:path';
 import { realClock } from '../../../actors/bus/clock.ts';
 import { cabinetSocket, isListening } from '../../../cabinet/host/address.ts';
-import type { ClusterView, Departure } from '../../../machines/cluster/member-lifecycle/departure.ts';
+import type {
+  ClusterView,
+  Departure,
+} from '../../../machines/cluster/member-lifecycle/departure.ts';
 import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import { readClusterView } from '../../departure/cluster-view.ts';
 import { depart } from '../../departure/depart.ts';
 import { createRequestListener } from '../../departure/retirement-requests.ts';
 import { OperatorError } from '../../files/operator-error.ts';
 import { latchFolder } from '../../files/state-folder.ts';
-import { runNode } from '../host/run-node.ts';
 import type { ExitReason, RunNodeOptions } from '../../host/run-node-options.ts';
 import { type KeyOptions, loadOptionalKeyring } from '../../keys/keyring.ts';
-import { runLamps } from '../lamp-driver/run-lamp-driver.ts';
 import type { NetworkOptions } from '../../network-options.ts';
-import { probeDistrict } from '../operator/district-probe.ts';
 import { checkStoreLocation } from '../../store/store-location.ts';
+import { runNode } from '../host/run-node.ts';
+import { runLamps } from '../lamp-driver/run-lamp-driver.ts';
+import { probeDistrict } from '../operator/district-probe.ts';
 import { AD_HOC_IDS, createAdHocDistrict, intersectionIdOf } from './district.ts';
 import {
   bootstrapAlone,

@@ -6,12 +6,12 @@
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
 import { JSON_LIMITS, type JsonKind } from '../../../protocol/district/file-limits.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
-import { warnOfTimeZone } from './district-warnings.ts';
 import { readFileUpTo } from '../../files/file-content.ts';
 import { resolvePackagePath } from '../../files/installation.ts';
 import { createSizeError, type ParsedFile, parseBytes } from '../../files/json-text.ts';
 import { OperatorError } from '../../files/operator-error.ts';
 import { formatReadError } from '../../files/system-errors.ts';
+import { warnOfTimeZone } from './district-warnings.ts';
 
 /** The path of the example district that ships with the package. */
 export const shippedDistrict = resolvePackagePath('districts/arterial.json');

@@ -1,9 +1,9 @@
 /** Formats district files for writing, in chunks, because a city file can exceed the maximum string length. */
 import { dirname, relative, resolve } from 'node:path';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
-import { formatDistrictChunks } from './district-text.ts';
 import { resolvePackagePath } from '../../files/installation.ts';
 import type { OutputFile } from '../../files/output-file.ts';
+import { formatDistrictChunks } from './district-text.ts';
 
 /** Number of characters to buffer before each write. */
 const BUFFER_CHARS = 1_000_000;

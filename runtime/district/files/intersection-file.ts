@@ -5,10 +5,14 @@
 import { statSync } from 'node:fs';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
-import { findHazards, findRefusedHazards, stopsSignals } from '../../../protocol/district/hazards.ts';
+import {
+  findHazards,
+  findRefusedHazards,
+  stopsSignals,
+} from '../../../protocol/district/hazards.ts';
 import { describeUnreviewed, isUnreviewed } from '../../../protocol/district/review-mark.ts';
-import { parseFile } from './district-file.ts';
 import { OperatorError } from '../../files/operator-error.ts';
+import { parseFile } from './district-file.ts';
 
 /**
  * Validates only the requested intersection. Throws an `OperatorError` if it cannot be used.

@@ -6,8 +6,8 @@ import { wiringSchema } from '../../../protocol/cabinet/wiring-table.ts';
 import { headerSchema } from '../../../protocol/cluster/codec.ts';
 import { messages } from '../../../protocol/cluster/messages.ts';
 import { districtSchema } from '../../../protocol/district/district.ts';
-import { planSchema } from '../../../protocol/district/plan.ts';
 import { journalSchema } from '../../../protocol/district/journal/journal.ts';
+import { planSchema } from '../../../protocol/district/plan.ts';
 import { Type } from '../../../protocol/schema.ts';
 
 const messageSchema = Type.Union(

@@ -5,9 +5,9 @@
  */
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
+import { type ParsedFile, RepeatedKeyError } from '../../files/json-text.ts';
 import { readDistrictFile } from './district-file.ts';
 import { warnOfTimeZone } from './district-warnings.ts';
-import { type ParsedFile, RepeatedKeyError } from '../../files/json-text.ts';
 
 interface StartUpDistrict extends Pick<ParsedFile, 'list'> {
   readonly district: District;

@@ -7,15 +7,15 @@ import { cabinetSocket, sensorSocket } from '../../../cabinet/host/address.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { intersectionOf } from '../../../protocol/district/queries.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
-import { hasWiringTable, withExpectedSensors } from '../expected-sensors.ts';
+import type { Host, IncarnationIo } from '../../host/node-host.ts';
+import type { RunNodeOptions } from '../../host/run-node-options.ts';
 import { isSupervised } from '../../io/supervision.ts';
 import { isTrial } from '../../keys/keyring.ts';
+import { hasWiringTable, withExpectedSensors } from '../expected-sensors.ts';
 import { lampsAt } from '../lamp-driver/lamp-driver-client.ts';
 import { canRunCutOff, withLateAddress } from '../late-address.ts';
 import { sensorsAt } from '../sockets/sensor-socket.ts';
 import { HazardAlarm } from './hazard-alarm.ts';
-import type { Host, IncarnationIo } from '../../host/node-host.ts';
-import type { RunNodeOptions } from '../../host/run-node-options.ts';
 import { refuseRealLamps } from './trial-lamps.ts';
 
 export class CabinetIo {

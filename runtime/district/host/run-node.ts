@@ -7,16 +7,16 @@
 import { realClock } from '../../../actors/bus/clock.ts';
 import { ConfigError } from '../../../protocol/assert.ts';
 import { intersectionOf } from '../../../protocol/district/queries.ts';
-import { createNode } from '../create-node.ts';
-import { watchDistrictFile } from '../district-watch.ts';
-import { isSupervised } from '../../io/supervision.ts';
-import { serveStartup } from '../sockets/startup-socket.ts';
-import { selectDataFolder } from '../store/default-store.ts';
-import { checkStoreLocation } from '../../store/store-location.ts';
-import { CabinetIo } from './cabinet-io.ts';
-import { createCabinetMonitoring } from './cabinet-monitoring.ts';
 import { openHost, type RunningNode, startNode } from '../../host/node-host.ts';
 import type { RunNodeOptions } from '../../host/run-node-options.ts';
+import { isSupervised } from '../../io/supervision.ts';
+import { checkStoreLocation } from '../../store/store-location.ts';
+import { createNode } from '../create-node.ts';
+import { watchDistrictFile } from '../district-watch.ts';
+import { serveStartup } from '../sockets/startup-socket.ts';
+import { selectDataFolder } from '../store/default-store.ts';
+import { CabinetIo } from './cabinet-io.ts';
+import { createCabinetMonitoring } from './cabinet-monitoring.ts';
 import { watchTimeZoneRules } from './time-zone-rules.ts';
 
 /**

@@ -7,13 +7,13 @@ import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
+import { resolveProgram } from '../../files/installation.ts';
+import { LEAN_CHILD_ENV, WITHOUT_CTRL_C } from '../../io/child-processes.ts';
 import {
   type DistrictPiece,
   joinDistrictPieces,
   readDistrictPieces,
 } from '../files/district-pieces.ts';
-import { resolveProgram } from '../../files/installation.ts';
-import { LEAN_CHILD_ENV, WITHOUT_CTRL_C } from '../../io/child-processes.ts';
 
 const PROGRAM = resolveProgram('runtime/district/io/district-program.ts');
 

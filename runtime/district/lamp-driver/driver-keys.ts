@@ -7,9 +7,9 @@ import type { OperatorAuthenticator } from '../../../cabinet/connected-client.ts
 import type { DriverKeys } from '../../../cabinet/key-transfer.ts';
 import { readAtStartUp } from '../../io/disk.ts';
 import type { Keyring } from '../../keys/authentication/keyring.ts';
-import { findClearObjection } from '../keys/clear-permission.ts';
 import { parseHostRecords, writeHostRecords } from '../../keys/host-records.ts';
 import { readStoredRecords } from '../../keys/registry-file.ts';
+import { findClearObjection } from '../keys/clear-permission.ts';
 import { locateDescription } from './driver-descriptions.ts';
 
 export const locateDriverKeys = (latchFolder: string, intersection: string): string =>

@@ -18,13 +18,13 @@ import { checkDistrict } from '../../../protocol/district/check-district.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { ignoreErrors } from '../../../protocol/ignore-errors.ts';
-import { selectIntersections } from '../files/intersection-selection.ts';
 import type { ParsedFile } from '../../files/json-text.ts';
 import { OperatorError, UnavailableError } from '../../files/operator-error.ts';
-import { readStartUpDistrict } from '../files/start-up-district.ts';
 import { latchFolder, stateFolder } from '../../files/state-folder.ts';
 import { submitWithTimeout } from '../../io/disk.ts';
 import { readKeyring } from '../../keys/keyring.ts';
+import { selectIntersections } from '../files/intersection-selection.ts';
+import { readStartUpDistrict } from '../files/start-up-district.ts';
 import {
   isStoredByDriver,
   locateDescription,

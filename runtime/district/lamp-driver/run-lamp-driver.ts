@@ -8,11 +8,15 @@ import type { Driver } from '../../../cabinet/driver.ts';
 import type { ExtraBulb } from '../../../cabinet/hardware/bulbs.ts';
 import type { Hardware } from '../../../cabinet/hardware/hardware.ts';
 import { isReal } from '../../../cabinet/hardware/simulated-hardware.ts';
-import { CabinetError, cabinetSocket, createSocketDirectory } from '../../../cabinet/host/address.ts';
+import {
+  CabinetError,
+  cabinetSocket,
+  createSocketDirectory,
+} from '../../../cabinet/host/address.ts';
 import type { DriverClock } from '../../../cabinet/host/driver-timer.ts';
+import { type Cabinet, openCabinet, type Report } from '../../../cabinet/server.ts';
 import { hostClock, hostTimestamp } from '../../../platform/host-clock.ts';
 import { TimerLag } from '../../../platform/process-metrics.ts';
-import { type Cabinet, openCabinet, type Report } from '../../../cabinet/server.ts';
 import type { LampsShowing } from '../../../protocol/cabinet/lamp-driver-lines.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';

@@ -3,8 +3,8 @@ import { readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { statusSocket } from '../../../cabinet/host/address.ts';
 import { hasSocketFiles, listSecretPipes } from '../../../platform/local-socket.ts';
-import type { District } from '../../../protocol/district/resolved-district.ts';
 import { discoveryDefault } from '../../../protocol/cluster/timing.ts';
+import type { District } from '../../../protocol/district/resolved-district.ts';
 
 /** As long as `.sock`, so that the path stays within the limit of a socket. */
 const SUFFIX = '.feed';

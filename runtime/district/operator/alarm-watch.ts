@@ -3,9 +3,10 @@
  * the time at which it happened. Nodes push a report whenever an alarm changes. A report also lists
  * the alarms that ended recently, so a short alarm is not missed when a report is lost.
  */
-import { listAlarmChanges } from '../../../protocol/district/status/alarm-reports.ts';
+
 import type { AlarmChange } from '../../../protocol/alarms.ts';
 import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
+import { listAlarmChanges } from '../../../protocol/district/status/alarm-reports.ts';
 
 /** A change of an alarm. `atMs` is its Unix time according to the node's clock. */
 export type TimedAlarmChange = AlarmChange & { readonly atMs: number };

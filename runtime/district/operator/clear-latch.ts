@@ -12,9 +12,9 @@ import type { District } from '../../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../files/operator-error.ts';
 import { latchFolder } from '../../files/state-folder.ts';
 import type { Keyring } from '../../keys/authentication/keyring.ts';
-import { clearPermissionAt } from '../keys/clear-permission.ts';
 import { findHolderProblem, findHostProblem, readHostRecords } from '../../keys/host-records.ts';
 import { assertUnlimited, type KeyOptions, loadOptionalKeyring } from '../../keys/keyring.ts';
+import { clearPermissionAt } from '../keys/clear-permission.ts';
 import { locateDriverKeys } from '../lamp-driver/driver-keys.ts';
 import { DriverLink } from './driver-link.ts';
 

@@ -6,6 +6,7 @@
 
 import type { BusEvent } from '../../../protocol/cluster/event.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
+import { type Contract, contractDigest, type Timing } from '../../../protocol/cluster/timing.ts';
 import {
   checkTimingChange,
   describeEffectiveTime,
@@ -13,7 +14,6 @@ import {
 } from '../../../protocol/cluster/timing-change.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
-import { type Contract, contractDigest, type Timing } from '../../../protocol/cluster/timing.ts';
 import { OperatorError } from '../../files/operator-error.ts';
 import type { Dispatch } from './command-runner.ts';
 import type { ProposedContract } from './contract-file.ts';

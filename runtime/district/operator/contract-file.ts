@@ -1,11 +1,11 @@
 /** Reads and validates the file with a proposed cluster configuration (`contract`). */
 
+import type { Timing } from '../../../protocol/cluster/timing.ts';
 import { checkDistrict, validateTimingSchema } from '../../../protocol/district/check-district.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
-import type { Timing } from '../../../protocol/cluster/timing.ts';
-import { parseFile, problemsError } from '../files/district-file.ts';
 import type { ParsedFile } from '../../files/json-text.ts';
 import { OperatorError } from '../../files/operator-error.ts';
+import { parseFile, problemsError } from '../files/district-file.ts';
 
 type Problems = Parameters<ParsedFile['list']>[0];
 

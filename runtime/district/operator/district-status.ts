@@ -4,27 +4,36 @@
  */
 
 import { realClock } from '../../../actors/bus/clock.ts';
-import { computeIntervalStats, phiAfter } from '../../../machines/cluster/membership/phi-accrual.ts';
+import {
+  computeIntervalStats,
+  phiAfter,
+} from '../../../machines/cluster/membership/phi-accrual.ts';
 import { isLampOrder } from '../../../machines/district/commands/overrides.ts';
-import { type MergedAlarm, mergeAlarms } from '../../../protocol/district/status/alarm-rows.ts';
 import { hasFallbackCycle } from '../../../protocol/cabinet/fallback-notice.ts';
-import { type CallStatus, listCalls } from '../../../protocol/district/log/calls.ts';
 import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
-import type { Order } from '../../../protocol/district/log/operator-orders.ts';
-import { collectStatusValues, type StatusValues } from '../../../protocol/district/events/status-fields.ts';
 import type { TimeBaseStatus } from '../../../protocol/cluster/time-base.ts';
+import { lan } from '../../../protocol/cluster/timing.ts';
+import {
+  collectStatusValues,
+  type StatusValues,
+} from '../../../protocol/district/events/status-fields.ts';
+import { type CallStatus, listCalls } from '../../../protocol/district/log/calls.ts';
+import type { Order } from '../../../protocol/district/log/operator-orders.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { ScheduleStatus } from '../../../protocol/district/schedule-status.ts';
-import { lan } from '../../../protocol/cluster/timing.ts';
+import { type MergedAlarm, mergeAlarms } from '../../../protocol/district/status/alarm-rows.ts';
 import type { Obstacle } from '../../../protocol/district/status/obstacle.ts';
+import type { RetimingExclusion } from '../../../protocol/district/status/retiming-exclusion.ts';
+import type {
+  ExpectedChange,
+  GroupForecast,
+} from '../../../protocol/district/status/signal-forecast.ts';
 import {
   countToleratedFailures,
   type VoterStatus,
   withBrokenLinks,
 } from '../../../protocol/quorum-status.ts';
-import type { RetimingExclusion } from '../../../protocol/district/status/retiming-exclusion.ts';
-import type { ExpectedChange, GroupForecast } from '../../../protocol/district/status/signal-forecast.ts';
 import { findObstacles, type Site } from './obstacles.ts';
 import { type ReceivedStatuses, selectLatest } from './received-statuses.ts';
 

@@ -4,15 +4,26 @@
  * journals.
  */
 import { describeTimeBase } from '../../../actors/district/observability/time-base-line.ts';
-import { computeIntervalStats, phiAfter } from '../../../machines/cluster/membership/phi-accrual.ts';
-import { type Alarm, type AlarmChange, explanationOf, isSameCause } from '../../../protocol/alarms.ts';
+import {
+  computeIntervalStats,
+  phiAfter,
+} from '../../../machines/cluster/membership/phi-accrual.ts';
+import {
+  type Alarm,
+  type AlarmChange,
+  explanationOf,
+  isSameCause,
+} from '../../../protocol/alarms.ts';
 import type { Emitted, InboundMessage } from '../../../protocol/cluster/event.ts';
 import { withoutState } from '../../../protocol/cluster/event.ts';
 import { facts } from '../../../protocol/cluster/local-events.ts';
 import type { Topology } from '../../../protocol/cluster/membership-messages.ts';
 import { messages } from '../../../protocol/cluster/messages.ts';
 import { isCycling } from '../../../protocol/district/journal/activity-lines.ts';
-import type { JournalLine, ObservedNodeStatus } from '../../../protocol/district/journal/journal.ts';
+import type {
+  JournalLine,
+  ObservedNodeStatus,
+} from '../../../protocol/district/journal/journal.ts';
 import { messageId, UNJOURNALED_FACTS } from '../../../protocol/district/journal/journal.ts';
 
 /**

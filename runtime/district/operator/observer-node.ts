@@ -4,9 +4,13 @@
  * Its log is only a cache, so it also starts afresh if that log conflicts with the leader's.
  */
 import { realClock } from '../../../actors/bus/clock.ts';
-import { emptyStoredState, volatileStore } from '../../../actors/io/storage.ts';
-import { createNode, type GreenwaveNode, type NodeOptions } from '../../../actors/district/node/node.ts';
+import {
+  createNode,
+  type GreenwaveNode,
+  type NodeOptions,
+} from '../../../actors/district/node/node.ts';
 import type { BusListener } from '../../../actors/district/node/node-types.ts';
+import { emptyStoredState, volatileStore } from '../../../actors/io/storage.ts';
 import type { CommandOutcome } from '../../../actors/requests/command-submitter.ts';
 import { newIncarnation, newStoreId } from '../../store/level-store.ts';
 

@@ -8,7 +8,10 @@
 import { realClock } from '../../../actors/bus/clock.ts';
 import type { GreenwaveNode } from '../../../actors/district/node/node.ts';
 import { readPlanTimeMs } from '../../../actors/district/observability/time-base-view.ts';
-import { COMMIT_TIMEOUT_MS, type CommandOutcome } from '../../../actors/requests/command-submitter.ts';
+import {
+  COMMIT_TIMEOUT_MS,
+  type CommandOutcome,
+} from '../../../actors/requests/command-submitter.ts';
 import { messageAs } from '../../../actors/wire/replay-check.ts';
 import { termAt } from '../../../machines/cluster/consensus/log.ts';
 import { type Replica, tentativeState } from '../../../machines/cluster/consensus/replica-state.ts';
@@ -19,8 +22,8 @@ import type { BusEvent } from '../../../protocol/cluster/event.ts';
 import { findUnsupported } from '../../../protocol/cluster/features.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import { findAcknowledgeViolation } from '../../../protocol/cluster/operator-limits.ts';
-import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { Contract } from '../../../protocol/cluster/timing.ts';
+import type { District } from '../../../protocol/district/resolved-district.ts';
 import { formatObstacle } from '../../../protocol/district/status/obstacle.ts';
 import { udpTcp } from '../../../transport/sockets/udp-tcp.ts';
 import { OperatorError, RefusalError, UnknownOutcomeError } from '../../files/operator-error.ts';

@@ -3,23 +3,23 @@
  * cause says what was observed, and then what is likely. Silence never proves that a node is down,
  * so every remedy for it begins with the network.
  */
-import { formatNames } from '../../../protocol/district/status/alarm-rows.ts';
+
 import {
   adviseFlash,
   createFlashCommand,
   describeLostSignals,
 } from '../../../protocol/cabinet/fallback-notice.ts';
 import type { LampsStatus } from '../../../protocol/cabinet/lamp-driver-lines.ts';
-import { alarmAdvice } from '../../../protocol/district/alarms/alarm-advice.ts';
 import { formatAuthor } from '../../../protocol/cluster/audit.ts';
 import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
+import { alarmAdvice } from '../../../protocol/district/alarms/alarm-advice.ts';
+import type { Intersection } from '../../../protocol/district/district.ts';
 import { type Order, orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
 import { formatOverride } from '../../../protocol/district/log/order-text.ts';
-import { describeMode } from '../../../protocol/district/status/control-mode.ts';
-import type { Intersection } from '../../../protocol/district/district.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
+import { formatNames } from '../../../protocol/district/status/alarm-rows.ts';
+import { describeMode } from '../../../protocol/district/status/control-mode.ts';
 import type { Obstacle } from '../../../protocol/district/status/obstacle.ts';
-import { countToleratedFailures } from '../../../protocol/quorum-status.ts';
 import {
   createAcceptLossCommand,
   describeRemedy,
@@ -27,6 +27,7 @@ import {
   findWait,
   isWaiting,
 } from '../../../protocol/district/status/startup-status.ts';
+import { countToleratedFailures } from '../../../protocol/quorum-status.ts';
 import { suggestCommand } from '../../../protocol/suggested-command.ts';
 import { formatTimeSpan } from '../../../protocol/time-span.ts';
 import type { LocalNode } from './end-wait.ts';

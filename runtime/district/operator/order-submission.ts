@@ -9,7 +9,11 @@ import { withSuspended } from '../../../machines/district/commands/overrides.ts'
 import type { Observation } from '../../../machines/district/operator/command.ts';
 import { hasFallbackCycle } from '../../../protocol/cabinet/fallback-notice.ts';
 import { requestIdOf } from '../../../protocol/cluster/log-commands.ts';
-import { type Order, orderedLamps, targetsOf } from '../../../protocol/district/log/operator-orders.ts';
+import {
+  type Order,
+  orderedLamps,
+  targetsOf,
+} from '../../../protocol/district/log/operator-orders.ts';
 import type { Obstacle } from '../../../protocol/district/status/obstacle.ts';
 import { findWait, type NodeWait } from '../../../protocol/district/status/startup-status.ts';
 import { OperatorError } from '../../files/operator-error.ts';

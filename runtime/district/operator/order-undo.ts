@@ -8,7 +8,11 @@ import {
 } from '../../../machines/district/commands/overrides.ts';
 import { readAudit } from '../../../protocol/cluster/audit.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
-import { type Order, orderedLamps, targetsOf } from '../../../protocol/district/log/operator-orders.ts';
+import {
+  type Order,
+  orderedLamps,
+  targetsOf,
+} from '../../../protocol/district/log/operator-orders.ts';
 import type { SuggestedCommand } from '../../../protocol/suggested-command.ts';
 import { mustSuspend } from './conditional-order.ts';
 import { findEndedOrders, isForcing, type OrderCommand } from './order-commands.ts';

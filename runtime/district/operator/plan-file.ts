@@ -5,9 +5,9 @@ import { describeOversize } from '../../../protocol/district/check-sizes.ts';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
-import { parseFile, problemsError, readDistrict } from '../files/district-file.ts';
 import type { ParsedFile } from '../../files/json-text.ts';
 import { OperatorError } from '../../files/operator-error.ts';
+import { parseFile, problemsError, readDistrict } from '../files/district-file.ts';
 
 export type Problems = Parameters<ParsedFile['list']>[0];
 

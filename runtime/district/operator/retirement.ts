@@ -4,10 +4,17 @@
  */
 
 import { listRetirableNodes } from '../../../machines/district/commands/roster.ts';
-import { apply, validateCommand } from '../../../machines/district/replicated-state/apply-command.ts';
+import {
+  apply,
+  validateCommand,
+} from '../../../machines/district/replicated-state/apply-command.ts';
 import type { Retirement, State } from '../../../protocol/cluster/log-commands.ts';
+import {
+  buildRetireCommand,
+  intersectionsOf,
+  isRetired,
+} from '../../../protocol/cluster/roster.ts';
 import type { Order } from '../../../protocol/district/log/operator-orders.ts';
-import { buildRetireCommand, intersectionsOf, isRetired } from '../../../protocol/cluster/roster.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import { OperatorError } from '../../files/operator-error.ts';
 import type { Dispatch } from './command-runner.ts';

@@ -1,9 +1,9 @@
 /** Warnings for `greenwave status` about conditions that the nodes cannot report themselves. */
 
-import { formatNames } from '../../../protocol/district/status/alarm-rows.ts';
 import { OUTDATED_REMEDY } from '../../../protocol/cluster/features.ts';
 import { isOutdatedNode } from '../../../protocol/cluster/required-features.ts';
 import { CLOCK_TOLERANCE_MS } from '../../../protocol/cluster/time-base.ts';
+import { formatNames } from '../../../protocol/district/status/alarm-rows.ts';
 import { formatObstacle } from '../../../protocol/district/status/obstacle.ts';
 import { formatClockOffset } from '../../../protocol/time-span.ts';
 import type { ClusterStatus, DistrictStatus, NodeStatus } from './district-status.ts';

@@ -4,8 +4,8 @@
  */
 
 import { realClock } from '../../../actors/bus/clock.ts';
-import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
+import type { District } from '../../../protocol/district/resolved-district.ts';
 import { ObservedJournal } from './observed-journal.ts';
 import { type JoinOptions, withObserver } from './observer.ts';
 

@@ -11,10 +11,14 @@
  */
 import { createServer, type Socket } from 'node:net';
 import type { OpenSensors } from '../../../actors/district/io/sensors.ts';
-import { CabinetError, createSocketDirectory, sensorSocket } from '../../../cabinet/host/address.ts';
+import {
+  CabinetError,
+  createSocketDirectory,
+  sensorSocket,
+} from '../../../cabinet/host/address.ts';
 import { readSocketLines } from '../../../cabinet/host/lines.ts';
-import { connectLocal } from '../../../platform/local-socket.ts';
 import { MonitoredSocket } from '../../../cabinet/host/monitored-socket.ts';
+import { connectLocal } from '../../../platform/local-socket.ts';
 import { type SensorFrame, sensorFrameSchema } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { parseValidJson } from '../../../protocol/json.ts';

@@ -6,21 +6,24 @@
 import { createServer, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { GreenwaveNode } from '../../../actors/district/node/node.ts';
+import {
+  readPhases,
+  readServedPreemption,
+} from '../../../actors/district/observability/served-preemption.ts';
 import { readRosterView } from '../../../actors/node/roster-view.ts';
-import { readPhases, readServedPreemption } from '../../../actors/district/observability/served-preemption.ts';
 import { startupSocket } from '../../../cabinet/host/address.ts';
 import { readSocketLines } from '../../../cabinet/host/lines.ts';
 import { isLampOrder } from '../../../machines/district/commands/overrides.ts';
 import { followsFileIfAlone } from '../../../machines/district/description/startup-status.ts';
 import { messages } from '../../../protocol/cluster/messages.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
+import { mayHaveLostOrder } from '../../../protocol/district/status/startup-status.ts';
 import { parseValidJson } from '../../../protocol/json.ts';
 import { type Static, Type } from '../../../protocol/schema.ts';
 import { schemaCheck } from '../../../protocol/schema-check.ts';
-import { mayHaveLostOrder } from '../../../protocol/district/status/startup-status.ts';
-import { listenLocally } from './local-server.ts';
 import type { Keyring } from '../../keys/authentication/keyring.ts';
 import { findClearObjection } from '../keys/clear-permission.ts';
+import { listenLocally } from './local-server.ts';
 
 const CLIENTS_MAX = 8;
 const CLIENT_TIMEOUT_MS = 15_000;

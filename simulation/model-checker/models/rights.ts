@@ -20,9 +20,9 @@ import {
 import { scheduleMachine } from '../../../machines/signals/shared-intersection/schedule.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
-import type { Order } from '../../../protocol/district/log/operator-orders.ts';
-import type { Group, Intersection } from '../../../protocol/district/district.ts';
 import { lan } from '../../../protocol/cluster/timing.ts';
+import type { Group, Intersection } from '../../../protocol/district/district.ts';
+import type { Order } from '../../../protocol/district/log/operator-orders.ts';
 import type { Bounds } from '../fault-budget.ts';
 import type { Model, StateSpaceSize } from '../model.ts';
 import { type NodeSetup, type NodeView, storeOf } from '../node-model.ts';

@@ -23,9 +23,9 @@ import {
   isSameVoter,
   VOLATILE_STORE,
 } from '../../../protocol/cluster/roster.ts';
+import { lan } from '../../../protocol/cluster/timing.ts';
 import { canonicalJson, digestOf } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
-import { lan } from '../../../protocol/cluster/timing.ts';
 import { noLog } from '../abstract-log.ts';
 import type { Model } from '../model.ts';
 import { type NodeView, storeOf, type Transition } from '../node-model.ts';

@@ -1,7 +1,6 @@
 /** Tests a node's list of alarms, and the district's list that is built from its changes. */
 import { expect, test } from 'vitest';
 import { AlarmTracker } from '../../../actors/alarm-list/alarm-tracker.ts';
-import { formatAlarm, mergeAlarms } from '../../../protocol/district/status/alarm-rows.ts';
 import {
   ALARMS_MAX,
   type AlarmChange,
@@ -10,6 +9,7 @@ import {
   type DistrictAlarm,
   REASON_CHARS_MAX,
 } from '../../../protocol/alarms.ts';
+import { formatAlarm, mergeAlarms } from '../../../protocol/district/status/alarm-rows.ts';
 
 const createTracker = () => {
   const emitted: AlarmChange[] = [];

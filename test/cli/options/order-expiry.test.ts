@@ -5,7 +5,10 @@
 import { describe, expect, test } from 'vitest';
 import { parseEndTime, parseLongDuration } from '../../../cli/options/order-expiry.ts';
 import { formatEndTime } from '../../../cli/output/orders-table.ts';
-import { computeOrderExpiry, findNextOccurrence } from '../../../runtime/district/operator/order-expiry.ts';
+import {
+  computeOrderExpiry,
+  findNextOccurrence,
+} from '../../../runtime/district/operator/order-expiry.ts';
 
 const BERLIN = 'Europe/Berlin';
 

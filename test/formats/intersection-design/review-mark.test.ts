@@ -10,7 +10,10 @@ import { digestOf } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { schemaCheck } from '../../../protocol/schema-check.ts';
 import { readDistrict } from '../../../runtime/district/files/district-file.ts';
-import { type LampsOptions, runLamps } from '../../../runtime/district/lamp-driver/run-lamp-driver.ts';
+import {
+  type LampsOptions,
+  runLamps,
+} from '../../../runtime/district/lamp-driver/run-lamp-driver.ts';
 import { temporaryFolder } from '../../cabinet/quick-district.ts';
 
 const REFUSAL = /x1 is marked as unreviewed.*delete "unreviewed": true/;

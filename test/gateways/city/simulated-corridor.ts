@@ -9,9 +9,9 @@ import { corridorCheck } from '../../../gateways/city/corridor/corridor-messages
 import { decodeJson, encodeJson } from '../../../gateways/city/messages.ts';
 import type { Replica } from '../../../machines/cluster/consensus/replica-state.ts';
 import type { LampObservation } from '../../../protocol/cabinet/lamp-safety-checker.ts';
+import { discoveryDefault, lan, type Timing } from '../../../protocol/cluster/timing.ts';
 import type { Border, Intersection, Link } from '../../../protocol/district/district.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
-import { discoveryDefault, lan, type Timing } from '../../../protocol/cluster/timing.ts';
 import { createCrossroads } from '../../../simulation/district/generated-district.ts';
 import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';
 import type {

@@ -3,10 +3,10 @@ import { once } from 'node:events';
 import { rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { hostClock } from '../../../platform/host-clock.ts';
 import { openFileSource } from '../../../gateways/inputs/sources/file-source.ts';
 import { ModbusPoller } from '../../../gateways/inputs/sources/modbus-source.ts';
 import type { FileAddress, ModbusAddress } from '../../../gateways/inputs/wiring/wiring.ts';
+import { hostClock } from '../../../platform/host-clock.ts';
 import { createChannel } from './fixtures.ts';
 
 const loop = { kind: 'loop', lane: 'S_0', debounceMs: 0 };

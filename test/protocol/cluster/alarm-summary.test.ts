@@ -1,8 +1,15 @@
 /** Tests that an alarm about another node names its reporters, and claims only what they know. */
 import { expect, test } from 'vitest';
-import { concernsIntersection, formatNames, mergeAlarms } from '../../../protocol/district/status/alarm-rows.ts';
 import type { DistrictAlarm } from '../../../protocol/alarms.ts';
-import { type RunningNode, summariseAlarms } from '../../../protocol/district/alarms/alarm-summary.ts';
+import {
+  type RunningNode,
+  summariseAlarms,
+} from '../../../protocol/district/alarms/alarm-summary.ts';
+import {
+  concernsIntersection,
+  formatNames,
+  mergeAlarms,
+} from '../../../protocol/district/status/alarm-rows.ts';
 
 /** Each digit of `reporters` and `subjects` is a node, or its intersection. */
 const raise = (alarm: string, reporters: string, subjects: string, fields = {}): DistrictAlarm[] =>

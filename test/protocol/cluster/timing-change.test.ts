@@ -3,13 +3,13 @@
  * errors for those that cannot.
  */
 import { describe, expect, test } from 'vitest';
+import { lan, type Timing } from '../../../protocol/cluster/timing.ts';
 import {
   checkTimingChange,
   describeEffectiveTime,
   listTimingChanges,
   RIGHT_OF_WAY_KEYS,
 } from '../../../protocol/cluster/timing-change.ts';
-import { lan, type Timing } from '../../../protocol/cluster/timing.ts';
 
 const problemsOf = (to: Partial<Timing>, from: Partial<Timing> = {}) =>
   checkTimingChange({ ...lan(), ...from }, { ...lan(), ...to }).map(

@@ -5,6 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { formatProblemPath } from '../../../protocol/assert.ts';
+import { discoveryDefault, lan } from '../../../protocol/cluster/timing.ts';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
 import { conflictsOf, stageSecondsMin } from '../../../protocol/district/check-intersection.ts';
 import {
@@ -13,7 +14,6 @@ import {
   type Intersection,
 } from '../../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../../protocol/district/queries.ts';
-import { discoveryDefault, lan } from '../../../protocol/cluster/timing.ts';
 import { seeded } from '../../transport/seeded-random.ts';
 import { example, mutated } from '../fuzz-values.ts';
 

@@ -2,10 +2,10 @@
 import { expect, test } from 'vitest';
 import type { Departure } from '../../../machines/cluster/member-lifecycle/departure.ts';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
-import { AD_HOC_IDS, createAdHocDistrict } from '../../../runtime/district/ad-hoc/district.ts';
 import { readClusterView } from '../../../runtime/departure/cluster-view.ts';
 import { depart } from '../../../runtime/departure/depart.ts';
 import { createRequestListener } from '../../../runtime/departure/retirement-requests.ts';
+import { AD_HOC_IDS, createAdHocDistrict } from '../../../runtime/district/ad-hoc/district.ts';
 import { createSimulation } from '../../../simulation/district/simulation.ts';
 
 const createCluster = (count: number, seed: number) => {

@@ -5,7 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { readDistrict } from '../../../runtime/district/files/district-file.ts';
-import { joinDistrictPieces, readDistrictPieces } from '../../../runtime/district/files/district-pieces.ts';
+import {
+  joinDistrictPieces,
+  readDistrictPieces,
+} from '../../../runtime/district/files/district-pieces.ts';
 import { removeFolder } from '../../remove-folder.ts';
 
 test.each([{}, { number: 7 }])(

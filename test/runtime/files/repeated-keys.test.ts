@@ -4,9 +4,9 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { parseBytes } from '../../../runtime/files/json-text.ts';
 import { readStartUpDistrict } from '../../../runtime/district/files/start-up-district.ts';
 import { isStoredByNode } from '../../../runtime/district/lamp-driver/stored-description.ts';
+import { parseBytes } from '../../../runtime/files/json-text.ts';
 import { createTempFolder } from '../../../tools/bench/processes/scratch.ts';
 import { releasedFile } from '../../released/releases.ts';
 

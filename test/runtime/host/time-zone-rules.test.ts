@@ -1,7 +1,10 @@
 /** Tests the comparison of the time zone rules of Node.js with those of the host. */
 import { existsSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
-import { readHostRules, watchTimeZoneRules } from '../../../runtime/district/host/time-zone-rules.ts';
+import {
+  readHostRules,
+  watchTimeZoneRules,
+} from '../../../runtime/district/host/time-zone-rules.ts';
 import { parseZoneinfo, type ZoneRules } from '../../../runtime/district/host/zoneinfo.ts';
 import { VirtualClock } from '../../../simulation/district/virtual-clock.ts';
 

@@ -17,10 +17,16 @@ import {
   computeConfirmation,
   type KeyReport,
 } from '../../../runtime/district/keys/administration/confirmation.ts';
-import { labelOf, resolveHolder } from '../../../runtime/district/keys/administration/holder-names.ts';
+import {
+  labelOf,
+  resolveHolder,
+} from '../../../runtime/district/keys/administration/holder-names.ts';
 import { reviewAnnouncements } from '../../../runtime/district/keys/administration/key-announcements.ts';
 import type { GrantRequest } from '../../../runtime/district/keys/administration/key-issuing.ts';
-import { assertDecided, planRevocation } from '../../../runtime/district/keys/administration/revocation.ts';
+import {
+  assertDecided,
+  planRevocation,
+} from '../../../runtime/district/keys/administration/revocation.ts';
 import { newKeyPair } from '../../../runtime/keys/holders/key-pair.ts';
 import { recordFolder } from '../../../runtime/keys/registry-file.ts';
 

@@ -14,12 +14,12 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { formatLocalCommand } from '../../../runtime/io/local-command.ts';
 import { createKeys } from '../../../runtime/district/keys/administration/shared-key-creation.ts';
 import {
   repairKeys,
   rotateKeys,
 } from '../../../runtime/district/keys/administration/shared-key-rotation.ts';
+import { formatLocalCommand } from '../../../runtime/io/local-command.ts';
 import { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
 import { readKeyFile } from '../../../runtime/keys/key-file.ts';
 import { assertOperator, loadKeyring, watchKeyFile } from '../../../runtime/keys/keyring.ts';

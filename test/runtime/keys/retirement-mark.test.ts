@@ -3,7 +3,10 @@ import { describe, expect, test } from 'vitest';
 import { assert } from '../../../protocol/assert.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { findMajorityLoss } from '../../../runtime/district/keys/administration/majority-loss.ts';
-import { planRevocation, signRetirement } from '../../../runtime/district/keys/administration/revocation.ts';
+import {
+  planRevocation,
+  signRetirement,
+} from '../../../runtime/district/keys/administration/revocation.ts';
 import type { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
 import { ann, grant, keyringOf, revoke, root, type TestHolder } from './holders/authority.ts';
 

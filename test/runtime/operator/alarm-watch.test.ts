@@ -1,7 +1,10 @@
 /** Tests that an observer learns of the beginning and the end of every alarm. */
 import { expect, test } from 'vitest';
 import type { BusEvent } from '../../../protocol/cluster/event.ts';
-import { AlarmWatch, type TimedAlarmChange } from '../../../runtime/district/operator/alarm-watch.ts';
+import {
+  AlarmWatch,
+  type TimedAlarmChange,
+} from '../../../runtime/district/operator/alarm-watch.ts';
 import { TestDistrict } from '../../actors/test-district.ts';
 
 test.each([

@@ -4,16 +4,19 @@ import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { BusEvent } from '../../../protocol/cluster/event.ts';
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import { formatObstacle } from '../../../protocol/district/status/obstacle.ts';
-import { UnknownOutcomeError } from '../../../runtime/files/operator-error.ts';
 import { acknowledgeAlarms } from '../../../runtime/district/operator/alarm-acknowledgement.ts';
 import { Arrivals } from '../../../runtime/district/operator/arrivals.ts';
-import { type OperatorCommand, runCommand } from '../../../runtime/district/operator/command-runner.ts';
+import {
+  type OperatorCommand,
+  runCommand,
+} from '../../../runtime/district/operator/command-runner.ts';
 import type { DistrictClient } from '../../../runtime/district/operator/district-client.ts';
 import { DistrictReports } from '../../../runtime/district/operator/district-reports.ts';
 import { DistrictSession } from '../../../runtime/district/operator/district-session.ts';
 import { withObstacleSurvey } from '../../../runtime/district/operator/obstacle-survey.ts';
 import { findObstacles, type Search } from '../../../runtime/district/operator/obstacles.ts';
 import { adoptPlan } from '../../../runtime/district/operator/plan-adoption.ts';
+import { UnknownOutcomeError } from '../../../runtime/files/operator-error.ts';
 import { crossroads, plan } from '../../machines/signals/signal-control/two-stage-intersection.ts';
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] }));

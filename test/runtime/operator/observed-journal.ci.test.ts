@@ -1,8 +1,8 @@
 /** Tests that an observer's journal shows the running nodes, the leader and the committed log. */
 import { Compile } from 'typebox/compile';
 import { expect, test } from 'vitest';
-import { formatAlarm, mergeAlarms } from '../../../protocol/district/status/alarm-rows.ts';
 import { type JournalLine, journalSchema } from '../../../protocol/district/journal/journal.ts';
+import { formatAlarm, mergeAlarms } from '../../../protocol/district/status/alarm-rows.ts';
 import { ObservedJournal } from '../../../runtime/district/operator/observed-journal.ts';
 import { WATCH_SURVEY } from '../../../runtime/district/operator/watch-district.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';

@@ -4,8 +4,8 @@
  */
 import { describe, expect, test } from 'vitest';
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
-import type { Order } from '../../../protocol/district/log/operator-orders.ts';
 import type { Group } from '../../../protocol/district/district.ts';
+import type { Order } from '../../../protocol/district/log/operator-orders.ts';
 import {
   buildOrderCommand,
   doLampsFollow,

@@ -1,9 +1,12 @@
 /** `greenwave plan` waits only for what a node's control mode lets it confirm. */
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { encodePlan } from '../../../protocol/district/log/free-plans.ts';
 import type { Control } from '../../../protocol/district/district.ts';
+import { encodePlan } from '../../../protocol/district/log/free-plans.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
-import type { DistrictClient, LampStatus } from '../../../runtime/district/operator/district-client.ts';
+import type {
+  DistrictClient,
+  LampStatus,
+} from '../../../runtime/district/operator/district-client.ts';
 import { DistrictReports } from '../../../runtime/district/operator/district-reports.ts';
 import { runWithClient } from '../../../runtime/district/operator/district-session.ts';
 import { adoptPlan, findUnconfirmed } from '../../../runtime/district/operator/plan-adoption.ts';

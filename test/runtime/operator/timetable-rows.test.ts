@@ -1,6 +1,9 @@
 /** Tests the parsing and formatting of timetable rows such as `mon-fri 07:00 rush`. */
 import { expect, test } from 'vitest';
-import { formatTimetableRows, parseTimetable } from '../../../runtime/district/operator/timetable-rows.ts';
+import {
+  formatTimetableRows,
+  parseTimetable,
+} from '../../../runtime/district/operator/timetable-rows.ts';
 
 const plans = ['rush', 'night'].map((id) => ({ id, cycleS: 60, intersections: [] }));
 

@@ -3,8 +3,8 @@
  * reach their disks and nodes, replace their machine, and see them fail.
  */
 import { Actor, type AnyActorRef, type AnyStateMachine } from 'xstate';
-import type { HostingClock } from '../../../actors/node/member-host.ts';
 import type { GreenwaveNode } from '../../../actors/district/node/node.ts';
+import type { HostingClock } from '../../../actors/node/member-host.ts';
 import {
   type ReplicatedInput,
   type ReplicatedLogic,

@@ -18,11 +18,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { logKey } from '../../../machines/cluster/consensus/log.ts';
+import { recoverStore } from '../../../runtime/district/store/recovery.ts';
 import { moveCorruptStore } from '../../../runtime/store/corrupt-store.ts';
 import { withExistingStore } from '../../../runtime/store/existing-store.ts';
 import { nameKeptFolder } from '../../../runtime/store/kept-files.ts';
 import { parseConfirmed } from '../../../runtime/store/last-confirmed.ts';
-import { recoverStore } from '../../../runtime/district/store/recovery.ts';
 import { type DirectoryStore, openLevelStore } from '../../../runtime/store/store-opening.ts';
 import { removeFolder } from '../../remove-folder.ts';
 

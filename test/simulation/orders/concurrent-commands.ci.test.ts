@@ -6,8 +6,8 @@ import { applyPlanChanges } from '../../../machines/signals/coordination/plan-ch
 import { assert } from '../../../protocol/assert.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
-import { digestOf } from '../../../protocol/digest.ts';
 import type { Timing } from '../../../protocol/cluster/timing.ts';
+import { digestOf } from '../../../protocol/digest.ts';
 import { startDistrict } from './order-district.ts';
 
 /** Builds the command of the operator with the given number. */

@@ -7,10 +7,13 @@ import { type Replica, tentativeState } from '../../../machines/cluster/consensu
 import { withSuspended } from '../../../machines/district/commands/overrides.ts';
 import type { Context as Phases } from '../../../machines/signals/signal-control/phases-context.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
-import { OperatorError, RefusalError } from '../../../runtime/files/operator-error.ts';
-import type { Committed, DistrictClient } from '../../../runtime/district/operator/district-client.ts';
+import type {
+  Committed,
+  DistrictClient,
+} from '../../../runtime/district/operator/district-client.ts';
 import { DistrictSession } from '../../../runtime/district/operator/district-session.ts';
 import { submitOrder } from '../../../runtime/district/operator/order-submission.ts';
+import { OperatorError, RefusalError } from '../../../runtime/files/operator-error.ts';
 import { seeded } from '../../transport/seeded-random.ts';
 import { startDistrict } from './order-district.ts';
 import { ReferenceModel } from './reference-model.ts';

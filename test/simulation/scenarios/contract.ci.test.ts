@@ -7,8 +7,8 @@ import { computeSettlingTimeMs } from '../../../machines/district/commands/right
 import { nodeMachines } from '../../../machines/node.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
-import { digestOf } from '../../../protocol/digest.ts';
 import { lan, type Timing } from '../../../protocol/cluster/timing.ts';
+import { digestOf } from '../../../protocol/digest.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import { createSharedDistrict } from '../../../simulation/district/shared-district.ts';
 import {

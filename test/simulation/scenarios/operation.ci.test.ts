@@ -6,8 +6,8 @@
 import { expect, test } from 'vitest';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
-import type { Plan } from '../../../protocol/district/plan.ts';
 import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
+import type { Plan } from '../../../protocol/district/plan.ts';
 import { quantile } from '../../../protocol/quantile.ts';
 import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';
 

@@ -5,8 +5,8 @@
 import { expect, test } from 'vitest';
 import { computeSettlingTimeMs } from '../../../machines/district/commands/right-of-way.ts';
 import { type GrantCommand, tailMs } from '../../../machines/signals/shared-intersection/grant.ts';
-import type { Group } from '../../../protocol/district/district.ts';
 import { lan } from '../../../protocol/cluster/timing.ts';
+import type { Group } from '../../../protocol/district/district.ts';
 import {
   createSharedDistrict,
   type NodesPerIntersection,

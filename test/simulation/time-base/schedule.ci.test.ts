@@ -3,9 +3,9 @@
 import { describe, expect, test } from 'vitest';
 import { planNameOf } from '../../../machines/district/commands/plan-ids.ts';
 import type { LoopReading } from '../../../protocol/cabinet/sensor-readings.ts';
-import { formatMode } from '../../../protocol/district/status/control-mode.ts';
 import type { Control } from '../../../protocol/district/district.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
+import { formatMode } from '../../../protocol/district/status/control-mode.ts';
 import { parseTimetable } from '../../../runtime/district/operator/timetable-rows.ts';
 import { createStreet } from './street.ts';
 import {

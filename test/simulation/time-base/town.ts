@@ -1,8 +1,9 @@
 /** A street with a usual plan and a timed one, whose cycles divide neither an hour nor a day. */
+
+import { lan } from '../../../protocol/cluster/timing.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { ConfiguredPlan } from '../../../protocol/district/plan.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
-import { lan } from '../../../protocol/cluster/timing.ts';
 import {
   createCrossroads,
   createDistrict,

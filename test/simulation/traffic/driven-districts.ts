@@ -1,8 +1,8 @@
 /** Test districts for the queue model, and a helper that runs the model with fixed-time signals. */
 import { fileURLToPath } from 'node:url';
+import { lan } from '../../../protocol/cluster/timing.ts';
 import type { Intersection, Link } from '../../../protocol/district/district.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
-import { lan } from '../../../protocol/cluster/timing.ts';
 import { readDistrict } from '../../../runtime/district/files/district-file.ts';
 import {
   createDistrict,

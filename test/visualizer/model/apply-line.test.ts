@@ -1,10 +1,10 @@
 /** Tests how individual journal lines update the web UI's model of a district. */
 import { expect, test } from 'vitest';
-import { mergeAlarms } from '../../../protocol/district/status/alarm-rows.ts';
 import type { Fact } from '../../../protocol/cluster/event.ts';
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
-import type { Order } from '../../../protocol/district/log/operator-orders.ts';
 import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
+import type { Order } from '../../../protocol/district/log/operator-orders.ts';
+import { mergeAlarms } from '../../../protocol/district/status/alarm-rows.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import { applyLine } from '../../../visualizer/model/apply-line.ts';
 import {

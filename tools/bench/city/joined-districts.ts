@@ -6,8 +6,8 @@
  * both districts.
  */
 import { readFileSync } from 'node:fs';
-import { volatileStore } from '../../../actors/io/storage.ts';
 import { createNode, type GreenwaveNode } from '../../../actors/district/node/node.ts';
+import { volatileStore } from '../../../actors/io/storage.ts';
 import { BorderForecasts } from '../../../gateways/city/border-forecasts.ts';
 import { encodeJson } from '../../../gateways/city/messages.ts';
 import { splitCity } from '../../../gateways/city/split/split-city.ts';

@@ -2,8 +2,9 @@
  * Chooses the targets of the guided actions, for any district: which node to kill, where to cut the
  * network, and which route a fire engine takes. `outcome.ts` describes what each action did.
  */
-import { computeMaxChangeS, type Stop } from '../../../protocol/district/log/route.ts';
+
 import type { Intersection } from '../../../protocol/district/district.ts';
+import { computeMaxChangeS, type Stop } from '../../../protocol/district/log/route.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { Corridor } from '../../../simulation/time-space/corridor.ts';
 import type { Action } from '../actions.ts';

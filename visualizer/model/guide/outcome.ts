@@ -5,8 +5,8 @@
 
 import { isFlashing, isGreen } from '../../../protocol/cabinet/lamp.ts';
 import type { Fact } from '../../../protocol/cluster/event.ts';
-import { callId, type Stop } from '../../../protocol/district/log/route.ts';
 import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
+import { callId, type Stop } from '../../../protocol/district/log/route.ts';
 import { logOf } from '../clusters.ts';
 import { type DistrictView, leaderOf } from '../district-view.ts';
 import type { Episode } from '../episode-view.ts';

@@ -4,8 +4,8 @@
  * plan, a call, or higher demand from other signal groups.
  */
 import type { Intersection } from '../../../protocol/district/district.ts';
-import { isShared, nodesOf } from '../../../protocol/district/queries.ts';
 import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
+import { isShared, nodesOf } from '../../../protocol/district/queries.ts';
 
 export type EndReason = 'gapOut' | 'maxOut' | 'forceOff';
 

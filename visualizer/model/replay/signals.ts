@@ -1,8 +1,8 @@
 /** What happened on the street during an episode, from the lines of the lamp drivers and nodes. */
 import { isGreen, isOutOfService, type Lamp, type Lamps } from '../../../protocol/cabinet/lamp.ts';
-import { describeMode, type ModeReport } from '../../../protocol/district/status/control-mode.ts';
-import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
+import { nodesOf } from '../../../protocol/district/queries.ts';
+import { describeMode, type ModeReport } from '../../../protocol/district/status/control-mode.ts';
 import { logOf } from '../clusters.ts';
 import { type DistrictView, type Role, roleOf } from '../district-view.ts';
 import { isOutage } from '../faults.ts';

@@ -2,7 +2,10 @@
 import { isGreen } from '../../../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { ListedDetector } from '../../../protocol/district/journal/activity-lines.ts';
-import { formatExpectedChange, type GroupForecast } from '../../../protocol/district/status/signal-forecast.ts';
+import {
+  formatExpectedChange,
+  type GroupForecast,
+} from '../../../protocol/district/status/signal-forecast.ts';
 import { LampSymbol } from '../map/lamp-symbol.tsx';
 import { formatGreen, formatLamp } from './labels.ts';
 import type { SignalState } from './signal-state.ts';

@@ -6,8 +6,8 @@
 import { useMemo, useState } from 'preact/hooks';
 import { isFlashing, type Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
-import { nodesOf } from '../../../protocol/district/queries.ts';
 import { isCycling } from '../../../protocol/district/journal/activity-lines.ts';
+import { nodesOf } from '../../../protocol/district/queries.ts';
 import {
   type DistrictView,
   describeControl,

@@ -1,10 +1,11 @@
 /** The active operator overrides and alarms of one intersection. */
-import { concernsIntersection, isUrgent } from '../../../protocol/district/status/alarm-rows.ts';
-import type { AlarmRow } from '../../../protocol/district/alarms/alarm-summary.ts';
+
 import { formatAuthor } from '../../../protocol/cluster/audit.ts';
-import { formatOverride } from '../../../protocol/district/log/order-text.ts';
+import type { AlarmRow } from '../../../protocol/district/alarms/alarm-summary.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import { formatOverride } from '../../../protocol/district/log/order-text.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
+import { concernsIntersection, isUrgent } from '../../../protocol/district/status/alarm-rows.ts';
 import { formatAlarmDetails, listAlarmRows } from '../../model/alarm-rows.ts';
 import { type DistrictView, listActiveOrders } from '../../model/district-view.ts';
 import { formatExpiry } from '../../view-model/format.ts';

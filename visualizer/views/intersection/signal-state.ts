@@ -5,10 +5,16 @@
 
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type {
+  ListedCall,
+  ListedDetector,
+} from '../../../protocol/district/journal/activity-lines.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { Hold } from '../../../protocol/district/status/green-reasons.ts';
-import type { ListedCall, ListedDetector } from '../../../protocol/district/journal/activity-lines.ts';
-import type { ExpectedChange, GroupForecast } from '../../../protocol/district/status/signal-forecast.ts';
+import type {
+  ExpectedChange,
+  GroupForecast,
+} from '../../../protocol/district/status/signal-forecast.ts';
 import type { ActivityView, DistrictView } from '../../model/district-view.ts';
 import { resolveLamps } from '../../model/inferred-lamps.ts';
 

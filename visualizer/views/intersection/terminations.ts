@@ -5,11 +5,11 @@
  */
 
 import { isOutOfService } from '../../../protocol/cabinet/lamp.ts';
-import { orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
+import { orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
 import { isShared, nodesOf } from '../../../protocol/district/queries.ts';
 import type { Termination as Report } from '../../../protocol/district/status/green-reasons.ts';
-import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import { type DistrictView, listActiveOrders } from '../../model/district-view.ts';
 import { OWN_REPORT_MS_MAX } from '../../model/measures/green-ends.ts';
 import type { SignalState } from './signal-state.ts';

@@ -5,8 +5,8 @@
  */
 import { isGreen, type Lamp } from '../../../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
-import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
+import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { TimeRange } from '../../../simulation/traffic/lamp-strip.ts';
 import { applyLine } from '../../model/apply-line.ts';
 import type { History, TimedLine } from '../../model/history.ts';

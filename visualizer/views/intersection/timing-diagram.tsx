@@ -6,7 +6,10 @@
 import { scaleLinear } from 'd3-scale';
 import { useRef } from 'preact/hooks';
 import { isGreen, type Lamp } from '../../../protocol/cabinet/lamp.ts';
-import type { ExpectedChange, GroupForecast } from '../../../protocol/district/status/signal-forecast.ts';
+import type {
+  ExpectedChange,
+  GroupForecast,
+} from '../../../protocol/district/status/signal-forecast.ts';
 import { useSize } from '../../elements/use-size.ts';
 import { formatClock, formatGreen, formatLamp } from './labels.ts';
 import { type Green, TERMINATIONS } from './terminations.ts';

@@ -2,8 +2,9 @@
  * Test generator inputs for the stage controller (`phases`): lamp reports and lamp failures, calls,
  * plans and sensor data.
  */
-import type { Order } from '../../../protocol/district/log/operator-orders.ts';
+
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { Order } from '../../../protocol/district/log/operator-orders.ts';
 import type { EventDomain } from '../event-domain.ts';
 import type { MachineEvent, Move } from '../machine-run.ts';
 import {

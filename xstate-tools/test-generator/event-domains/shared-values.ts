@@ -4,8 +4,8 @@
  */
 import { initialState } from '../../../machines/district/replicated-state/apply-command.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
-import type { Intersection } from '../../../protocol/district/district.ts';
 import { lan } from '../../../protocol/cluster/timing.ts';
+import type { Intersection } from '../../../protocol/district/district.ts';
 import { voter } from '../event-domain.ts';
 import type { MachineEvent, Move } from '../machine-run.ts';
 

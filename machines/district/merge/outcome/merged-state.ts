@@ -17,11 +17,11 @@ import {
   type Registers,
   type State,
 } from '../../../../protocol/cluster/log-commands.ts';
-import type { Target } from '../../../../protocol/district/log/registers.ts';
 import { byNode, descriptionOf, isRetired, isVacant } from '../../../../protocol/cluster/roster.ts';
-import { canonicalJson } from '../../../../protocol/digest.ts';
-import { nodesOf } from '../../../../protocol/district/queries.ts';
 import type { Timing } from '../../../../protocol/cluster/timing.ts';
+import { canonicalJson } from '../../../../protocol/digest.ts';
+import type { Target } from '../../../../protocol/district/log/registers.ts';
+import { nodesOf } from '../../../../protocol/district/queries.ts';
 import { schemaCheck } from '../../../../protocol/schema-check.ts';
 import { digestDescription, listFileValues, toDescription } from '../../commands/file-values.ts';
 import { putDescriptionInForce } from '../../commands/intersection-change.ts';

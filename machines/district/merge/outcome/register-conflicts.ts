@@ -3,9 +3,9 @@
 import { readAudit } from '../../../../protocol/cluster/audit.ts';
 import { formatStoredCommand } from '../../../../protocol/cluster/command-traits.ts';
 import { decodeCommand } from '../../../../protocol/cluster/decoded-command.ts';
+import { digestOf } from '../../../../protocol/digest.ts';
 import { formatStoredOverride } from '../../../../protocol/district/log/order-text.ts';
 import type { Target } from '../../../../protocol/district/log/registers.ts';
-import { digestOf } from '../../../../protocol/digest.ts';
 import { toDescription } from '../../commands/file-values.ts';
 import { handlerOf } from '../../commands/handler-table.ts';
 import { listCandidates } from '../../commands/intersection-change.ts';

@@ -6,7 +6,10 @@
  * stop line has counted or inferred it, so that the stop line serves as the neighbour's advance loop.
  */
 import { isGreen, isLit, type Lamps } from '../../../../protocol/cabinet/lamp.ts';
-import { DEPARTING_MAX, FORECAST_S_MAX } from '../../../../protocol/district/events/signal-messages.ts';
+import {
+  DEPARTING_MAX,
+  FORECAST_S_MAX,
+} from '../../../../protocol/district/events/signal-messages.ts';
 import { HEADWAY_S } from '../../intersection-model/lane-groups.ts';
 import { assignGroup, type LaneTrack } from '../lanes/lane-track.ts';
 import type { TrafficEstimate } from '../lanes/traffic-estimate.ts';

@@ -14,8 +14,8 @@
  * repaired.
  */
 import type { SensorFrame } from '../../../../protocol/cabinet/sensor-readings.ts';
-import type { Order } from '../../../../protocol/district/log/operator-orders.ts';
 import type { Intersection } from '../../../../protocol/district/district.ts';
+import type { Order } from '../../../../protocol/district/log/operator-orders.ts';
 import { namesLane } from '../../../../protocol/district/queries.ts';
 import { crossingSensor, type SensorState } from './sensor-diagnostics.ts';
 

@@ -7,7 +7,11 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { PRIVATE_FOLDER_MODE } from '../../../../platform/private-folder.ts';
-import { type Holder, type KeyGrant, SHARED_KEY } from '../../../../protocol/cluster/key-records.ts';
+import {
+  type Holder,
+  type KeyGrant,
+  SHARED_KEY,
+} from '../../../../protocol/cluster/key-records.ts';
 import { canonicalJson } from '../../../../protocol/digest.ts';
 import { OperatorError } from '../../../files/operator-error.ts';
 import { makeFolder } from '../../../files/system-errors.ts';

@@ -7,10 +7,10 @@ import type { BusEvent, Emitted } from '../../../../protocol/cluster/event.ts';
 import type { State } from '../../../../protocol/cluster/log-commands.ts';
 import type { District } from '../../../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../../files/operator-error.ts';
-import type { NetworkOptions } from '../../../network-options.ts';
-import { type Observer, withObserver } from '../../operator/observer.ts';
 import type { Keyring } from '../../../keys/authentication/keyring.ts';
 import type { KeyOptions } from '../../../keys/keyring.ts';
+import type { NetworkOptions } from '../../../network-options.ts';
+import { type Observer, withObserver } from '../../operator/observer.ts';
 import {
   type Confirmation,
   computeConfirmation,

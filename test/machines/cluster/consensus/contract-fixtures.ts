@@ -8,8 +8,8 @@ import {
   validateCommand,
 } from '../../../../machines/district/replicated-state/apply-command.ts';
 import type { Command, State } from '../../../../protocol/cluster/log-commands.ts';
-import { digestOf } from '../../../../protocol/digest.ts';
 import { lan, type Timing } from '../../../../protocol/cluster/timing.ts';
+import { digestOf } from '../../../../protocol/digest.ts';
 import { admitting, voters } from './replica-fixtures.ts';
 
 export const first = lan();

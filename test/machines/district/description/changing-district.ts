@@ -5,8 +5,8 @@
  */
 
 import type { OpenLamps } from '../../../../actors/district/io/lamps.ts';
-import type { Store } from '../../../../actors/io/storage.ts';
 import { createNode, type GreenwaveNode } from '../../../../actors/district/node/node.ts';
+import type { Store } from '../../../../actors/io/storage.ts';
 import type { CommandRecord } from '../../../../cabinet/command-record.ts';
 import { type DescriptionSource, loadDescription } from '../../../../cabinet/description-loader.ts';
 import { createDriver, type Driver } from '../../../../cabinet/driver.ts';

@@ -4,7 +4,6 @@ import {
   apply,
   validateCommand,
 } from '../../../../machines/district/replicated-state/apply-command.ts';
-import { listDifferences } from '../../../../protocol/district/change/differences.ts';
 import {
   findLimitViolation,
   isOperatorCommand,
@@ -12,6 +11,7 @@ import {
 import type { Command, State } from '../../../../protocol/cluster/log-commands.ts';
 import { LIMITED_COMMANDS } from '../../../../protocol/cluster/operator-limits.ts';
 import { digestOf } from '../../../../protocol/digest.ts';
+import { listDifferences } from '../../../../protocol/district/change/differences.ts';
 import type { Group, Intersection } from '../../../../protocol/district/district.ts';
 import { crossroad } from '../../../e2e/crossroads.ts';
 import { SHARED, withTimes } from './power-cuts.ts';

@@ -29,7 +29,6 @@ import {
   type State,
 } from '../../../../protocol/cluster/log-commands.ts';
 import type { StateTransferVersion } from '../../../../protocol/cluster/merge-record.ts';
-import { buildAcknowledgementRecord } from '../../../../protocol/district/log/preempt-clear.ts';
 import {
   buildRetireCommand,
   descriptionOf,
@@ -37,6 +36,7 @@ import {
   isRetired,
   VACANT,
 } from '../../../../protocol/cluster/roster.ts';
+import { buildAcknowledgementRecord } from '../../../../protocol/district/log/preempt-clear.ts';
 import { shiftMaximumGreens } from '../../../../simulation/scenarios/maintenance.ts';
 import { receivedFrom } from '../../machine-runner.ts';
 import {

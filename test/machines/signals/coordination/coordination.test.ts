@@ -5,9 +5,9 @@ import { coordinationMachine } from '../../../../machines/signals/coordination/c
 import { selectNextPlan } from '../../../../machines/signals/coordination/plan-selection.ts';
 import type { Emitted } from '../../../../protocol/cluster/event.ts';
 import type { Command, Member } from '../../../../protocol/cluster/log-commands.ts';
+import { lan } from '../../../../protocol/cluster/timing.ts';
 import { checkPlan } from '../../../../protocol/district/check-intersection.ts';
 import type { ConfiguredPlan, Plan } from '../../../../protocol/district/plan.ts';
-import { lan } from '../../../../protocol/cluster/timing.ts';
 import { seeded } from '../../../transport/seeded-random.ts';
 import { anyIntersection } from '../../any-intersection.ts';
 import { MachineRunner, only } from '../../machine-runner.ts';

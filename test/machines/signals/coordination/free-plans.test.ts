@@ -4,8 +4,8 @@ import {
   applyPlanChanges,
   isIneffectiveCycleChange,
 } from '../../../../machines/signals/coordination/plan-changes.ts';
-import { createAdoptCommand, planOf } from '../../../../protocol/district/log/free-plans.ts';
 import { checkPlan } from '../../../../protocol/district/check-intersection.ts';
+import { createAdoptCommand, planOf } from '../../../../protocol/district/log/free-plans.ts';
 import { createFreePlan, createTown } from '../../../simulation/time-base/town.ts';
 
 const night = createFreePlan(2);

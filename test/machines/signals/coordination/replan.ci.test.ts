@@ -5,8 +5,8 @@ import { coordinationMachine } from '../../../../machines/signals/coordination/c
 import { selectNextPlan } from '../../../../machines/signals/coordination/plan-selection.ts';
 import type { Emitted } from '../../../../protocol/cluster/event.ts';
 import type { Command, Member } from '../../../../protocol/cluster/log-commands.ts';
-import type { ConfiguredPlan, Plan } from '../../../../protocol/district/plan.ts';
 import { lan } from '../../../../protocol/cluster/timing.ts';
+import type { ConfiguredPlan, Plan } from '../../../../protocol/district/plan.ts';
 import { MachineRunner, only, receivedFrom } from '../../machine-runner.ts';
 import { crossroads } from '../signal-control/two-stage-intersection.ts';
 

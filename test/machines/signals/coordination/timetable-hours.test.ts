@@ -6,11 +6,11 @@ import { describe, expect, test } from 'vitest';
 import { coordinationMachine } from '../../../../machines/signals/coordination/coordination.ts';
 import { selectNextPlan } from '../../../../machines/signals/coordination/plan-selection.ts';
 import type { Command, State } from '../../../../protocol/cluster/log-commands.ts';
+import { lan } from '../../../../protocol/cluster/timing.ts';
 import { computePrecedence } from '../../../../protocol/district/calendar.ts';
 import type { ConfiguredPlan } from '../../../../protocol/district/plan.ts';
 import type { Timetable } from '../../../../protocol/district/plan-timetable.ts';
 import { resolveSchedule } from '../../../../protocol/district/schedule.ts';
-import { lan } from '../../../../protocol/cluster/timing.ts';
 import { MachineRunner, only } from '../../machine-runner.ts';
 import { crossroads } from '../signal-control/two-stage-intersection.ts';
 

@@ -3,9 +3,13 @@
  * approaches.
  */
 import type { Command, State } from '../../../../protocol/cluster/log-commands.ts';
-import type { Interval, RightOfWay, Timescale } from '../../../../protocol/district/log/right-of-way.ts';
-import type { Intersection } from '../../../../protocol/district/district.ts';
 import { lan } from '../../../../protocol/cluster/timing.ts';
+import type { Intersection } from '../../../../protocol/district/district.ts';
+import type {
+  Interval,
+  RightOfWay,
+  Timescale,
+} from '../../../../protocol/district/log/right-of-way.ts';
 import { createSharedDistrict } from '../../../../simulation/district/shared-district.ts';
 
 export const timing = lan();

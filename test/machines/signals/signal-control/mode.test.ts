@@ -6,8 +6,8 @@ import {
   modeMachine,
   selectMode,
 } from '../../../../machines/signals/signal-control/mode.ts';
-import type { Order } from '../../../../protocol/district/log/operator-orders.ts';
 import type { Control } from '../../../../protocol/district/district.ts';
+import type { Order } from '../../../../protocol/district/log/operator-orders.ts';
 import { mode as domain } from '../../../../xstate-tools/test-generator/event-domains/mode.ts';
 import { MachineRunner, only } from '../../machine-runner.ts';
 import { SensedIntersection } from './sensed-intersection.ts';

@@ -4,8 +4,8 @@
  * throughout. Sensor outages, plan changes and transit calls occur in both.
  */
 import type { Command } from '../../../../protocol/cluster/log-commands.ts';
-import type { Order } from '../../../../protocol/district/log/operator-orders.ts';
 import type { Control, Intersection } from '../../../../protocol/district/district.ts';
+import type { Order } from '../../../../protocol/district/log/operator-orders.ts';
 import type { Plan } from '../../../../protocol/district/plan.ts';
 import { TestBench } from '../../../../simulation/timing-check/test-bench.ts';
 import { seeded } from '../../../transport/seeded-random.ts';

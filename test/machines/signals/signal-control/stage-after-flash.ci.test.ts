@@ -1,8 +1,8 @@
 /** The first green after start-up, flash or dark (MUTCD 2023, 4G.04). */
 import { describe, expect, test } from 'vitest';
 import { isGreen } from '../../../../protocol/cabinet/lamp.ts';
-import type { Order } from '../../../../protocol/district/log/operator-orders.ts';
 import { checkIntersection } from '../../../../protocol/district/check-intersection.ts';
+import type { Order } from '../../../../protocol/district/log/operator-orders.ts';
 import { design } from '../../../formats/intersection-design/sites.ts';
 import { findUncoordinated, judgeLamps, LAYOUTS, startBench } from '../fallback/handovers.ts';
 

@@ -1,9 +1,9 @@
 /** Fixtures for stage controller tests: a two-stage intersection, its plans, and events. */
 import { phasesMachine } from '../../../../machines/signals/signal-control/phases.ts';
 import type { Lamps } from '../../../../protocol/cabinet/lamp.ts';
+import { lan } from '../../../../protocol/cluster/timing.ts';
 import type { Group, Intersection } from '../../../../protocol/district/district.ts';
 import type { Plan } from '../../../../protocol/district/plan.ts';
-import { lan } from '../../../../protocol/cluster/timing.ts';
 import { MachineRunner } from '../../machine-runner.ts';
 
 export const timing = lan();
