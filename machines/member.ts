@@ -20,6 +20,7 @@ import { keysMachine } from './cluster/keys/keys.ts';
 import { detectorMachine } from './cluster/membership/detector.ts';
 import { genesisMachine } from './cluster/membership/genesis.ts';
 import { membershipMachine } from './cluster/membership/membership.ts';
+import { createDurableVoters, UNATTENDED_VOTERS } from './cluster/voter-policy.ts';
 import { descriptionMachine } from './district/description/description.ts';
 import { enrolmentMachine } from './district/description/enrolment.ts';
 import { reloadMachine } from './district/description/reload.ts';
@@ -59,7 +60,8 @@ const listStoredRoster = ({ stored }: NodeInput) =>
   replayLog(stored.log).state.members.map(({ node, store }) => ({ node, store }));
 const votingInput = (node: NodeInput) => ({
   ...baseInput(node),
-  ...(isApplicationMember(node) && { isApplicationMember: true }),
+  ...(isApplicationMember(node) && { voterPolicy: UNATTENDED_VOTERS }),
+  ...(node.founders !== undefined && { voterPolicy: createDurableVoters(node.founders) }),
 });
 
 /** The child machines of a member with their inputs, in the order in which they receive each event. */
@@ -90,7 +92,6 @@ export const memberChildren = {
     ...votingInput(node),
     district: node.district,
     expect: node.expect,
-    ...(node.founders !== undefined && { quorumMin: node.founders }),
     ...(node.expectForMs !== undefined && { expectForMs: node.expectForMs }),
     // Like an observer, a node that waits for its district only joins an existing cluster.
     isObserver: node.isObserver || node.waitForDistrict === true || withholdsFile(statusOf(node)),
@@ -98,7 +99,8 @@ export const memberChildren = {
     ballot: node.stored.ballot,
   })),
   merge: child(mergeMachine, (node) => ({
-    ...votingInput(node),
+    ...baseInput(node),
+    ...(isApplicationMember(node) && { isApplicationMember: true }),
     ...(isStoredMember(node) && { isStoredMember: true }),
     ...(node.founders !== undefined && { neverMerges: true }),
     district: node.district,

@@ -82,9 +82,6 @@ const events = {
     type: 'detector.alive', from: 'd', group: 'g', incarnation: 1, bytes: 100, index: 0,
     hasSentBeat: true,
   },
-  'detector.storeChanged, canWrite false, peer b, store sb': {
-    ...usual['detector.storeChanged'], peer: 'b', store: 'sb', canWrite: false,
-  },
   'detector.storeChanged, peer b, store sb': {
     ...usual['detector.storeChanged'], peer: 'b', store: 'sb',
   },
@@ -175,10 +172,7 @@ given('a node; election.elected', `
   detector.alive, index 9 → stays
   detector.alive, no for → stays
   election.lost → following
-  wait → stays
-    says replica.request {owner: electorate, ticket: 1, command: {kind: voters.change, voters: []}}
-    says clock.wake {id: electorate:look, atMs: 1200}
-    ticket = 1
+  wait → stays; says clock.wake {id: electorate:look, atMs: 1200}
 `);
 
 given('a node; replica.restored', `
@@ -196,11 +190,6 @@ given('a node; membership.joined; election.elected', `
   membership.left → stays
     says clock.wake {id: electorate:look, atMs: 600}
     peers = [[a, {store: sa, sinceAt: 0, status: departed}]]
-`);
-
-given('a node; detector.storeChanged, canWrite false, peer b, store sb; election.elected', `
-  in leading
-  wait → stays; says clock.wake {id: electorate:look, atMs: 1200}
 `);
 
 given('a node; replica.restored, index 1, state a b c a b c d; replica.configured, voters a b; membership.joined, peer b, store sb; membership.joined, peer d, store sd; election.elected; wait × 3', `

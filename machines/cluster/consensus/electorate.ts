@@ -3,12 +3,13 @@
  * removes voters that are down or retired. It changes one voter at a time, through the log, and the
  * replica validates each change again. It never removes a member: only an operator does that.
  *
- * The target number of voters is odd and at most seven, because an even number tolerates no more
- * failures than one voter fewer. A cluster of three voters keeps all three when one is stopped or
- * dead, so that it never depends on a single disk. The exception is a vote that cannot return: that
- * of a retired node, or of a node without a store that has stopped cleanly. A retired leader
- * transfers leadership, and its successor removes it. An application's member retires because it
- * is about to stop, so there a dead voter goes first if it would leave the others without a majority.
+ * `voter-policy.ts` gives the target number of voters, and the minimum below which none is removed.
+ * A dead voter is therefore replaced in two steps: a learner is promoted, and then the dead voter is
+ * removed. A cluster of three voters keeps all three when one is stopped or dead, so that it never
+ * depends on a single disk. The exception is a vote that cannot return: that of a retired node, or of
+ * a node without a store that has stopped cleanly. A retired leader transfers leadership, and its
+ * successor removes it. In an unattended cluster, a member retires because it is about to stop, so
+ * there a dead voter goes first if it would leave the others without a majority.
  *
  * A new voter counts as soon as it is in the log, so one that is dead or far behind can end all
  * commits (Raft dissertation, section 4.2.1). The leader therefore probes the learner that has been
@@ -31,6 +32,7 @@ import { isRetired, isSameVoter, VOLATILE_STORE } from '../../../protocol/cluste
 import type { Timing } from '../../../protocol/cluster/timing.ts';
 import { type Pairs, valueAt, withoutPair, withPair } from '../../collections/immutable-map.ts';
 import { applyEventToState, initialState } from '../../district/replicated-state/apply-command.ts';
+import { countVoters, OPERATED_VOTERS, type VoterPolicy } from '../voter-policy.ts';
 import { isMajority } from './quorum.ts';
 
 /** A dead voter is not removed if fewer than this many live voters would remain. */
@@ -42,7 +44,8 @@ export interface ElectorateInput {
   readonly id: string;
   readonly store: string;
   readonly timing: Timing;
-  readonly isApplicationMember?: boolean;
+  /** Defaults to `OPERATED_VOTERS`. */
+  readonly voterPolicy?: VoterPolicy;
 }
 
 export interface PeerStatus {
@@ -99,7 +102,16 @@ const listActiveVoters = (context: Context): Voter[] =>
 
 /** Returns the voter change that is needed next, if any. A promotion must still await a probe. */
 export const decideNextChange = (context: Context, now: number): Command | undefined => {
-  const { id, store, state, voters, peers, probes, timing } = context;
+  const {
+    id,
+    store,
+    state,
+    voters,
+    peers,
+    probes,
+    timing,
+    voterPolicy = OPERATED_VOTERS,
+  } = context;
   if (context.cannotWrite) return undefined;
   const isLive = (voter: Voter) => isRunning(context, voter);
   const sinceOf = ({ node }: Voter) => valueAt(peers, node)?.sinceAt ?? context.electedAt;
@@ -110,10 +122,7 @@ export const decideNextChange = (context: Context, now: number): Command | undef
     (member) => isLive(member) && (isVoter(member) || (isStable(member) && !isPassedOver(member))),
   );
   const liveVoters = listActiveVoters(context);
-  const target = Math.min(
-    VOTERS_MAX,
-    eligible.length % 2 === 0 ? eligible.length - 1 : eligible.length,
-  );
+  const target = countVoters(voterPolicy, eligible.length);
   const [learner] = eligible.filter((one) => !isVoter(one)).sort((a, b) => sinceOf(a) - sinceOf(b));
   if (liveVoters.length < target && learner && voters.length <= VOTERS_MAX) {
     const { node, store: storeId } = learner;
@@ -123,8 +132,7 @@ export const decideNextChange = (context: Context, now: number): Command | undef
   // A replacement learner is promoted before a dead voter is removed.
   const hasEnoughVoters =
     liveVoters.length >= Math.max(target, LIVE_VOTERS_MIN) || voters.length > VOTERS_MAX;
-  const isMemberLeaving =
-    context.isApplicationMember && voters.some((one) => isRetired(state, one));
+  const isMemberLeaving = voterPolicy.isUnattended && voters.some((one) => isRetired(state, one));
   const removable = [
     ...voters.filter((one) => isRetired(state, one) && !isSameVoter(one, { node: id, store })),
     ...deadVoters.filter((voter) => hasLostStore(context, voter)),
@@ -133,7 +141,8 @@ export const decideNextChange = (context: Context, now: number): Command | undef
   const remaining = removable
     .map((removed) => voters.filter((voter) => voter !== removed))
     .find((rest) => rest.filter(isLive).length * 2 > rest.length);
-  if (remaining) return { kind: 'voters.change', voters: remaining };
+  if (remaining && remaining.length >= voterPolicy.votersMin)
+    return { kind: 'voters.change', voters: remaining };
   // The voters chosen at bootstrap can vote before they register as members. The voter set is
   // therefore reduced only when every voter is alive and registered.
   const areAllVotersEnrolled = eligible.filter(isVoter).length === voters.length;
@@ -162,7 +171,7 @@ const TIMER_ID = 'electorate:look';
 
 /**
  * Manages the voter set while this node is leader. Promotes learners and removes dead or retired
- * voters, one at a time, aiming for an odd number of at most seven voters.
+ * voters, one at a time, aiming for the number that its policy gives.
  */
 export const electorateMachine = setup({
   types: {} as { input: ElectorateInput; context: Context; events: Events; emitted: Emitted },

@@ -3,7 +3,7 @@
  * acceptances. Pure helper functions for `genesis.ts`.
  */
 
-import { VOTERS_MAX, type Voter } from '../../../protocol/cluster/log-commands.ts';
+import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import type { Ballot, Proposal } from '../../../protocol/cluster/membership-messages.ts';
 
 /** The Paxos acceptor state that a node must persist while the bootstrap is in progress. */
@@ -36,15 +36,6 @@ export const isSameBallot = (a: Ballot | null, b: Ballot | null): boolean =>
 
 /** Returns the majority quorum size for the given number of nodes. */
 export const quorumOf = (nodes: number): number => Math.floor(nodes / 2) + 1;
-
-/**
- * Chooses the initial voters from the given nodes: as many as possible, but an odd number and at
- * most `VOTERS_MAX`. Adding one voter to an odd number would not improve fault tolerance.
- */
-export const chooseInitialVoters = (nodes: readonly Voter[]): Voter[] => {
-  const count = Math.min(VOTERS_MAX, nodes.length);
-  return nodes.slice(0, count % 2 === 0 ? count - 1 : count);
-};
 
 /**
  * Returns a copy of the sorted list with the node inserted. If the node is already listed, its

@@ -8,10 +8,10 @@ import type { Message } from '../../../protocol/cluster/messages.ts';
 import { ALL } from '../../../protocol/cluster/requests.ts';
 import type { Timing } from '../../../protocol/cluster/timing.ts';
 import { type Pairs, valueAt, withoutPair, withPair } from '../../collections/immutable-map.ts';
+import { countVoters, OPERATED_VOTERS, type VoterPolicy } from '../voter-policy.ts';
 import { isPreferred, type Sighting } from './cluster-preference.ts';
 import {
   addAcceptance,
-  chooseInitialVoters,
   compareBallots,
   hasMajorityAmong,
   isChosen,
@@ -32,10 +32,9 @@ export interface GenesisInput {
   readonly expect: number;
   /** If `expect` is only a default, the time after which the discovered nodes suffice. */
   readonly expectForMs?: number | undefined;
-  /** The bootstrap needs at least this many nodes, even if a majority is smaller. */
-  readonly quorumMin?: number;
+  /** Defaults to `OPERATED_VOTERS`. */
+  readonly voterPolicy?: VoterPolicy;
   readonly isObserver: boolean;
-  readonly isApplicationMember?: boolean;
   /** The cluster name and initial voters persisted by an earlier run, if any. */
   readonly stored: { readonly group: string; readonly voters: readonly Voter[] } | null;
   /** The unfinished ballot persisted by an earlier run, if any. */
@@ -88,6 +87,8 @@ const MISSED_ANNOUNCEMENTS_MAX = 2;
 /** Number of retries of a ballot before the proposer returns to discovery. */
 const RETRIES_MAX = 3;
 
+const policyOf = ({ voterPolicy = OPERATED_VOTERS }: Context): VoterPolicy => voterPolicy;
+
 const selfAsVoter = ({ id, store }: Context): Voter => ({ node: id, store });
 
 const isOutdatedPeer = ({ groupless }: Context, peer: string): boolean =>
@@ -108,7 +109,7 @@ const listCandidates = (context: Context): Voter[] => {
 /** Returns the Paxos quorum, which is at least a majority of the nodes that this node knows of. */
 const computeQuorum = (context: Context) =>
   Math.max(
-    context.quorumMin ?? 0,
+    policyOf(context).foundersMin,
     quorumOf(Math.max(context.expect, listCandidates(context).length)),
   );
 
@@ -118,7 +119,7 @@ const isOwnBallot = ({ id, store }: Context, ballot: Ballot | null) =>
 const multicast = (message: Message) => ({ type: 'wire.send' as const, to: ALL, message });
 
 const isDeserted = (context: Context, proposal: Proposal): boolean =>
-  context.isApplicationMember === true &&
+  policyOf(context).isUnattended &&
   !hasMajorityAmong(proposal, [...listCandidates(context), ...context.promises]);
 
 /**
@@ -136,7 +137,8 @@ const buildProposal = (context: Context, ballot: Ballot): Proposal => {
     return { ...highestAccepted, ballot, quorum };
   const founders = promises.length;
   const genesis = createClusterName({ generation: 1, founders, ...ballot });
-  return { ballot, genesis, voters: chooseInitialVoters(promises), quorum };
+  const voters = promises.slice(0, countVoters(policyOf(context), founders));
+  return { ballot, genesis, voters, quorum };
 };
 
 export const genesisSetup = setup({

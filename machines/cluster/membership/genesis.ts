@@ -14,8 +14,8 @@
  * discovered nodes if that is greater. Without `expect`, N is the number of nodes in the file, but
  * only for `expectForMs`, because a node cannot tell a partition from cabinets that are not yet
  * installed. A longer partition at the first start yields clusters that `merge.ts` later merges.
- * A replicated actor's cluster cannot merge, so its quorum is all N: one surviving store then
- * prevents a second cluster.
+ * A cluster that cannot merge needs all N (`foundersMin` in `voter-policy.ts`): one surviving store
+ * then prevents a second cluster.
  *
  * A cluster is created when a majority of N *and* a majority of its initial voters have accepted
  * it, so that it can elect a leader. The initial voters are chosen from the nodes that sent a
@@ -35,7 +35,7 @@
  *   following node waits one more window.
  * - A re-proposed value may list voters that have lost their disks. If a majority of its voters
  *   respond with different stores, that cluster could never elect a leader, so the proposal is
- *   void. An application's members may never return, so for them it is also void once too many of
+ *   void. In an unattended cluster, members may never return, so it is also void once too many of
  *   its voters are absent. If those are only cut off, two clusters form, and merge later.
  *
  * Rejected alternatives:

@@ -7,6 +7,7 @@ import {
   electorateMachine,
   type PeerStatus,
 } from '../../../../machines/cluster/consensus/electorate.ts';
+import { createDurableVoters } from '../../../../machines/cluster/voter-policy.ts';
 import { withPair } from '../../../../machines/collections/immutable-map.ts';
 import type { Command, Member, Voter } from '../../../../protocol/cluster/log-commands.ts';
 import { VOLATILE_STORE } from '../../../../protocol/cluster/roster.ts';
@@ -200,6 +201,41 @@ describe('the next voter change', () => {
     ],
   ])('%s', (_, given, voters) => {
     expect(votersOf(decideNextChange(contextOf(given), NOW))).toEqual(voters);
+  });
+
+  test.each<[number, string, Scenario, string | undefined]>([
+    [5, 'keeps dead voters', { voters: 'a b c d e', here: 'b c', failed: 'd e' }, undefined],
+    [
+      5,
+      'first adds the replacement of one of two dead voters',
+      { voters: 'a b c d e', here: 'b c f', failed: 'd e' },
+      'a b c d e f',
+    ],
+    [
+      5,
+      'then removes a dead voter',
+      { voters: 'a b c d e f', here: 'b c f', failed: 'd e' },
+      'a b c e f',
+    ],
+    [5, 'grows a set that has shrunk', { voters: 'a b c', here: 'b c d' }, 'a b c d'],
+    [5, 'keeps four live voters', { voters: 'a b c d', here: 'b c d' }, undefined],
+    [
+      3,
+      'removes dead voters beyond three',
+      { voters: 'a b c d e', here: 'b c', failed: 'd e' },
+      'a b c e',
+    ],
+    [2, 'adds the second voter', { voters: 'a', here: 'b' }, 'a b'],
+    [2, 'keeps both voters', { voters: 'a b', here: 'b' }, undefined],
+    [
+      7,
+      'replaces one of seven voters through a set of eight',
+      { voters: 'a b c d e f g', here: 'b c d e f h', failed: 'g' },
+      'a b c d e f g h',
+    ],
+  ])('in a replicated actor that expects %i, %s', (members, _, given, voters) => {
+    const context = { ...contextOf(given), voterPolicy: createDurableVoters(members) };
+    expect(votersOf(decideNextChange(context, NOW))).toEqual(voters);
   });
 
   test('promotes a learner only after it has been live for settleMs (thesis 4.2.1)', () => {

@@ -4,7 +4,6 @@
  */
 import { describe, expect, test } from 'vitest';
 import type { genesisMachine } from '../../../../machines/cluster/membership/genesis.ts';
-import { chooseInitialVoters } from '../../../../machines/cluster/membership/genesis-ballot.ts';
 import { isPlain, prove, type Row, runStep, runSteps } from '../../table.ts';
 import { voter } from '../consensus/replica-fixtures.ts';
 import {
@@ -120,25 +119,6 @@ test('a restarted node stays in its previous cluster, and does not take part in 
   ]);
   expect(runSteps(back, [prepare(ballot(2, 'a')), sighted('c', 'another')])).toEqual([]);
 });
-
-test.each([
-  [1, 1],
-  [2, 1],
-  [3, 3],
-  [4, 3],
-  [6, 5],
-  [7, 7],
-  [8, 7],
-  [500, 7],
-])(
-  'a bootstrap with %i nodes has %i initial voters: an odd number, at most seven',
-  (founders, count) => {
-    const nodes = Array.from({ length: founders }, (_, k) =>
-      voter(`n${String(k).padStart(3, '0')}`),
-    );
-    expect(chooseInitialVoters(nodes)).toEqual(nodes.slice(0, count));
-  },
-);
 
 test('the context is plain JSON', () => {
   const node = runner();
