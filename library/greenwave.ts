@@ -135,7 +135,6 @@ export type {
 export { createSafetyChecker } from '../protocol/cabinet/lamp-safety-checker.ts';
 export type { SensorFrame } from '../protocol/cabinet/sensor-readings.ts';
 export type { BusEvent, Emitted, Fact } from '../protocol/cluster/event.ts';
-export type { Command, State } from '../protocol/cluster/log-commands.ts';
 export type { Message } from '../protocol/cluster/messages.ts';
 export type { Discovery, Timing } from '../protocol/cluster/timing.ts';
 export { discoveryDefault, lan } from '../protocol/cluster/timing.ts';
@@ -149,6 +148,7 @@ export type {
   Stage,
 } from '../protocol/district/district.ts';
 export type { JournalLine } from '../protocol/district/journal/journal.ts';
+export type { Command, State } from '../protocol/district/log/log-commands.ts';
 export type { Plan } from '../protocol/district/plan.ts';
 export { intersectionOf } from '../protocol/district/queries.ts';
 export type { District } from '../protocol/district/resolved-district.ts';

@@ -1,6 +1,7 @@
 /** What a cabinet stores about the commands that it follows (`actors/district/command-verification/`). */
-import type { Command } from '../protocol/cluster/log-commands.ts';
+
 import type { Intersection } from '../protocol/district/district.ts';
+import type { Command } from '../protocol/district/log/log-commands.ts';
 import type { Order } from '../protocol/district/log/operator-orders.ts';
 
 /** An order or a description that a cabinet follows. */

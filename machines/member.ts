@@ -4,9 +4,9 @@
  * the rest.
  */
 
-import { NODE_FEATURES } from '../protocol/cluster/features.ts';
 import { VOLATILE_STORE } from '../protocol/cluster/roster.ts';
 import { digestOf } from '../protocol/digest.ts';
+import { NODE_FEATURES } from '../protocol/district/log/features.ts';
 import { followsPlan } from '../protocol/district/queries.ts';
 import { contractMachine } from './cluster/consensus/contract.ts';
 import { electionMachine } from './cluster/consensus/election.ts';

@@ -34,7 +34,7 @@ export interface NodeInput {
   readonly filed: Timing;
   /** Oldest and newest protocol version that the node supports. */
   readonly versions: readonly [number, number];
-  /** The features that the node announces (`protocol/cluster/features.ts`). Defaults to all. */
+  /** The features that the node announces (`protocol/district/log/features.ts`). Defaults to all. */
   readonly features?: readonly string[];
   /** Expected number of nodes at cluster bootstrap. */
   readonly expect: number;

@@ -84,7 +84,7 @@ export const CLUSTER_MACHINES = [
 export const EVENT_SCHEMAS = [
   'protocol/cluster/event.ts',
   'protocol/cluster/key-records.ts',
-  'protocol/cluster/log-commands.ts',
+  'protocol/district/log/log-commands.ts',
   'protocol/cluster/membership-messages.ts',
   'protocol/cluster/messages.ts',
   'protocol/cluster/requests.ts',

@@ -3,9 +3,9 @@
 import type { NodeInput } from '../../machines/node-input.ts';
 import type { Stored } from '../../machines/stored-state.ts';
 import { PROTOCOL_VERSION } from '../../protocol/cluster/codec.ts';
-import { NODE_FEATURES } from '../../protocol/cluster/features.ts';
 import { VOLATILE_STORE } from '../../protocol/cluster/roster.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
+import { NODE_FEATURES } from '../../protocol/district/log/features.ts';
 import {
   countExpectedNodes,
   forcedMsMax,

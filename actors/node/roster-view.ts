@@ -4,8 +4,8 @@ import { tentativeState, votersOf } from '../../machines/cluster/consensus/repli
 import { valueAt } from '../../machines/collections/immutable-map.ts';
 import type { RosterView } from '../../machines/district/alarms/watcher.ts';
 import type { GetSnapshot } from '../../machines/node.ts';
-import { listOutdatedNodes } from '../../protocol/cluster/features.ts';
 import type { Voter } from '../../protocol/cluster/log-commands.ts';
+import { listOutdatedNodes } from '../../protocol/district/log/features.ts';
 import type { QuorumStatus, VoterStatus } from '../../protocol/quorum-status.ts';
 
 /** Returns undefined while the node belongs to no cluster. */

@@ -8,8 +8,9 @@
  */
 
 import type { Emitted } from '../../protocol/cluster/event.ts';
-import { type Command, requestIdOf } from '../../protocol/cluster/log-commands.ts';
+import { requestIdOf } from '../../protocol/cluster/log-commands.ts';
 import type { AppendRequest } from '../../protocol/cluster/requests.ts';
+import type { Command } from '../../protocol/district/log/log-commands.ts';
 import type { Clock } from '../bus/clock.ts';
 
 const RETRY_INTERVAL_MS = 1_000;

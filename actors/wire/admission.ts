@@ -6,10 +6,8 @@
  */
 import type { NodeInput } from '../../machines/node-input.ts';
 import { type Decoded, hasOpenScope } from '../../protocol/cluster/codec.ts';
-import { isOperatorCommand } from '../../protocol/cluster/command-traits.ts';
 import type { InboundMessage, InboundMessageOf } from '../../protocol/cluster/event.ts';
 import { findKeyProblem, type Holder } from '../../protocol/cluster/key-records.ts';
-import type { Command } from '../../protocol/cluster/log-commands.ts';
 import {
   AUTHENTICATION_FAULT_TEXTS,
   type Authorship,
@@ -19,6 +17,8 @@ import {
   UNEXPECTED_MAC_TEXT,
 } from '../../protocol/cluster/message-authentication.ts';
 import type { OperatorLimits } from '../../protocol/cluster/operator-limits.ts';
+import { isOperatorCommand } from '../../protocol/district/log/command-traits.ts';
+import type { Command } from '../../protocol/district/log/log-commands.ts';
 import { DATAGRAM_BYTES_MAX, FRAME_BYTES_MAX, type Origin } from '../../transport/transport.ts';
 import {
   CounterBound,

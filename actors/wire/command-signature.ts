@@ -9,11 +9,11 @@
  * A key rotation voids no signature: the certificate in an old command never shows its renewals.
  */
 
-import { signatureRuleOf } from '../../protocol/cluster/command-traits.ts';
 import { certifiedKeyOf, SHARED_KEY } from '../../protocol/cluster/key-records.ts';
-import type { Command, CommandRecord, State } from '../../protocol/cluster/log-commands.ts';
 import type { MessageAuthenticator } from '../../protocol/cluster/message-authentication.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
+import { signatureRuleOf } from '../../protocol/district/log/command-traits.ts';
+import type { Command, CommandRecord, State } from '../../protocol/district/log/log-commands.ts';
 
 /** Maximum length of a signature or a certificate. */
 const SIGNATURE_CHARS_MAX = 8192;

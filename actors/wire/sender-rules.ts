@@ -3,11 +3,11 @@
  * holder only those that its key speaks for.
  */
 
-import { isOperatorCommand } from '../../protocol/cluster/command-traits.ts';
-import { decodeCommand } from '../../protocol/cluster/decoded-command.ts';
 import type { Holder } from '../../protocol/cluster/key-records.ts';
-import type { Command } from '../../protocol/cluster/log-commands.ts';
 import type { Message } from '../../protocol/cluster/messages.ts';
+import { isOperatorCommand } from '../../protocol/district/log/command-traits.ts';
+import { decodeCommand } from '../../protocol/district/log/decoded-command.ts';
+import type { Command } from '../../protocol/district/log/log-commands.ts';
 
 /**
  * An observer is not a cluster member, but it may fetch the replicated state, request the cluster

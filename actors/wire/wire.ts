@@ -11,9 +11,7 @@
 import { fromCallback } from 'xstate';
 import type { NodeInput } from '../../machines/node-input.ts';
 import { type decode, encode } from '../../protocol/cluster/codec.ts';
-import { isOperatorCommand } from '../../protocol/cluster/command-traits.ts';
 import type { BusEvent, FactOf, InboundMessage } from '../../protocol/cluster/event.ts';
-import type { State } from '../../protocol/cluster/log-commands.ts';
 import type {
   Authorship,
   MessageAuthenticator,
@@ -21,6 +19,8 @@ import type {
 import type { Message } from '../../protocol/cluster/messages.ts';
 import { ALL, type Audience, type Send } from '../../protocol/cluster/requests.ts';
 import { formatRetiredRejection } from '../../protocol/cluster/roster.ts';
+import { isOperatorCommand } from '../../protocol/district/log/command-traits.ts';
+import type { State } from '../../protocol/district/log/log-commands.ts';
 import {
   type Address,
   DATAGRAM_BYTES_MAX,

@@ -1,7 +1,7 @@
 /** `greenwave retire`: removes nodes or intersections from the roster of a running district. */
 
 import { Option } from 'commander';
-import type { State } from '../../protocol/cluster/log-commands.ts';
+import type { State } from '../../protocol/district/log/log-commands.ts';
 import type { Invocation } from '../../protocol/suggested-command.ts';
 import { isAdHoc } from '../../runtime/district/ad-hoc/district.ts';
 import {

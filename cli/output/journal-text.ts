@@ -5,10 +5,10 @@
 
 import { stripVTControlCharacters, styleText } from 'node:util';
 import type { SensorFault } from '../../protocol/cabinet/sensor-readings.ts';
-import { formatLogCommand } from '../../protocol/cluster/command-traits.ts';
-import { decodeCommand } from '../../protocol/cluster/decoded-command.ts';
 import type { Fact } from '../../protocol/cluster/event.ts';
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
+import { formatLogCommand } from '../../protocol/district/log/command-traits.ts';
+import { decodeCommand } from '../../protocol/district/log/decoded-command.ts';
 import type { Order } from '../../protocol/district/log/operator-orders.ts';
 import { formatOverride } from '../../protocol/district/log/order-text.ts';
 import { formatMode } from '../../protocol/district/status/control-mode.ts';

@@ -5,9 +5,9 @@
  * Crash reports and event logs still receive every line.
  */
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
-import { isOperatorCommand } from '../../protocol/cluster/command-traits.ts';
 import type { Fact } from '../../protocol/cluster/event.ts';
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
+import { isOperatorCommand } from '../../protocol/district/log/command-traits.ts';
 
 const NOTABLE_FACTS: ReadonlySet<string> = new Set<Fact['type']>([
   'contract.changed',

@@ -2,8 +2,8 @@
 
 import { operatorPlanOf } from '../../machines/district/commands/plan-ids.ts';
 import { findTimingProblem } from '../../machines/signals/coordination/configured-plans.ts';
-import type { State } from '../../protocol/cluster/log-commands.ts';
-import { intersectionsOf } from '../../protocol/cluster/roster.ts';
+import type { State } from '../../protocol/district/log/log-commands.ts';
+import { intersectionsOf } from '../../protocol/district/log/roster.ts';
 import { followsPlan } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { listScheduledPlans, resolveSchedule } from '../../protocol/district/schedule.ts';

@@ -6,9 +6,9 @@
 
 import type { DistrictAlarm } from '../../protocol/alarms.ts';
 import { formatAuthor } from '../../protocol/cluster/audit.ts';
-import { formatLogCommand, isOperatorCommand } from '../../protocol/cluster/command-traits.ts';
-import type { Command, State } from '../../protocol/cluster/log-commands.ts';
+import { formatLogCommand, isOperatorCommand } from '../../protocol/district/log/command-traits.ts';
 import { planOf } from '../../protocol/district/log/free-plans.ts';
+import type { Command, State } from '../../protocol/district/log/log-commands.ts';
 import { markFreeIntersections, summariseCycle } from '../../protocol/district/plan.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';

@@ -7,20 +7,23 @@
  * clock, so wall-clock time matters only for a person's key that expires.
  */
 import { type Audit, MAIN_KEY_NAME, readAudit } from '../../protocol/cluster/audit.ts';
-import { findLimitViolation, isOperatorCommand } from '../../protocol/cluster/command-traits.ts';
-import { decodeCommand } from '../../protocol/cluster/decoded-command.ts';
 import { certifiedKeyOf, findKeyProblem, type Holder } from '../../protocol/cluster/key-records.ts';
-import {
-  type Command,
-  commandSchema,
-  nameSchema,
-  type State,
-} from '../../protocol/cluster/log-commands.ts';
+import { nameSchema } from '../../protocol/cluster/log-commands.ts';
 import {
   findAcknowledgeViolation,
   type OperatorLimits,
 } from '../../protocol/cluster/operator-limits.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
+import {
+  findLimitViolation,
+  isOperatorCommand,
+} from '../../protocol/district/log/command-traits.ts';
+import { decodeCommand } from '../../protocol/district/log/decoded-command.ts';
+import {
+  type Command,
+  commandSchema,
+  type State,
+} from '../../protocol/district/log/log-commands.ts';
 import { type Static, Type } from '../../protocol/schema.ts';
 import { formatSeconds } from '../../protocol/time-span.ts';
 import { tokenSchema } from './queries.ts';

@@ -9,8 +9,9 @@
 
 import { hashSchema, RECORDS_MAX } from '../../protocol/cluster/key-records.ts';
 import { facts } from '../../protocol/cluster/local-events.ts';
-import { nameSchema, type State, stateSchema } from '../../protocol/cluster/log-commands.ts';
+import { nameSchema } from '../../protocol/cluster/log-commands.ts';
 import { type Message, messages } from '../../protocol/cluster/messages.ts';
+import { type State, stateSchema } from '../../protocol/district/log/log-commands.ts';
 import { orderSchema } from '../../protocol/district/log/operator-orders.ts';
 import { count, extendSchema, type Static, Type } from '../../protocol/schema.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';

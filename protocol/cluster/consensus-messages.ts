@@ -1,9 +1,10 @@
 /** The messages of Raft, of read leases and of the cluster time. */
 
+import { entrySchema } from '../district/log/log-commands.ts';
 import { ORDERS_MAX } from '../district/log/operator-orders.ts';
 import { count, Type } from '../schema.ts';
 import { command, digest, milliseconds, text } from './event-fields.ts';
-import { entrySchema, nameSchema } from './log-commands.ts';
+import { nameSchema } from './log-commands.ts';
 import {
   lastIndex,
   lastTerm,

@@ -1,7 +1,7 @@
 /** Schemas of the fields that messages and local events share. */
 import { GROUPS_MAX } from '../district/district.ts';
+import { type Command, commandSchema } from '../district/log/log-commands.ts';
 import { Type } from '../schema.ts';
-import { type Command, commandSchema } from './log-commands.ts';
 
 export const milliseconds = Type.Number({
   minimum: -Number.MAX_SAFE_INTEGER,

@@ -6,9 +6,10 @@
  * In an event type, the prefix before the dot names a topic, not an owner. For example, the
  * `startup` machine emits `orders.checked`. To find who emits an event, search for its whole type.
  */
+
+import type { State } from '../district/log/log-commands.ts';
 import type { Static } from '../schema.ts';
 import type { facts } from './local-events.ts';
-import type { State } from './log-commands.ts';
 import type { Message, MessageType } from './messages.ts';
 import type { Request } from './requests.ts';
 

@@ -7,6 +7,7 @@ import { driverScheduleSchema, fallbackCycleSchema } from '../cabinet/lamp-drive
 import { SENSING, SENSOR_FAULTS, sensorFrameFields } from '../cabinet/sensor-readings.ts';
 import { CONTROLS, intersectionSchema } from '../district/district.ts';
 import { detectorAssignmentSchema } from '../district/lane.ts';
+import { stateSchema } from '../district/log/log-commands.ts';
 import { orderSchema } from '../district/log/operator-orders.ts';
 import { configuredPlanSchema, planSchema } from '../district/plan.ts';
 import { modeReportSchema } from '../district/status/control-mode.ts';
@@ -14,7 +15,7 @@ import { terminationSchema } from '../district/status/green-reasons.ts';
 import { count, recordOf, type TProperties, Type } from '../schema.ts';
 import { addressFields, command, digest, flowFields, milliseconds, text } from './event-fields.ts';
 import { hashSchema, keyStatusSchema } from './key-records.ts';
-import { nameSchema, stateSchema, voterSchema } from './log-commands.ts';
+import { nameSchema, voterSchema } from './log-commands.ts';
 import { topologySchema } from './membership-messages.ts';
 import { leaderLossCodeSchema, suspicionCodeSchema } from './reason-codes.ts';
 import { localClockSchema, timeSourceSchema } from './time-base.ts';

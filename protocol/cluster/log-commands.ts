@@ -1,64 +1,22 @@
 /**
- * The commands of the replicated log and the state that they produce. A voter is identified by its
- * node id *and* its store id, so a node that has lost its disk is a different voter.
+ * The commands that the cluster itself needs in its log, and the state that they produce. A state
+ * machine (`machines/cluster/state-machine.ts`) adds commands and fields, which are opaque here. Some
+ * names on the wire come from districts, such as `district.admit`, and mean nothing more to the cluster.
+ *
+ * A voter is identified by its node id *and* its store id, so a node that has lost its disk is a
+ * different voter.
  */
 
-import {
-  GROUPS_MAX,
-  INTERSECTION_LINKS_MAX,
-  idSchema,
-  intersectionSchema,
-  linkSchema,
-} from '../district/district.ts';
-import { freeIntersectionsSchema, planOf } from '../district/log/free-plans.ts';
-import {
-  changeIdSchema,
-  changeoverSchema,
-  intersectionChangeSchema,
-} from '../district/log/intersection-change.ts';
-import {
-  ORDERS_MAX,
-  orderEndFields,
-  orderedLamps,
-  orderGiveFields,
-  orderSchema,
-  targetsOf,
-} from '../district/log/operator-orders.ts';
-import {
-  formatEndedOverride,
-  formatOrderDuration,
-  formatStoredOverride,
-  formatTargets,
-} from '../district/log/order-text.ts';
-import {
-  originSchema,
-  positionSchema,
-  suspendedRegistersSchema,
-  targetSchema,
-  type Write,
-  writeSchema,
-} from '../district/log/registers.ts';
-import {
-  grantSchema,
-  lastStageSchema,
-  registrationSchema,
-  rightOfWaySchema,
-  timescaleFields,
-  timescaleSchema,
-} from '../district/log/right-of-way.ts';
-import { describeCycle, planSchema } from '../district/plan.ts';
-import { timetableSchema } from '../district/plan-timetable.ts';
-import { count, type Static, type TSchema, Type } from '../schema.ts';
-import { auditFields, HISTORY_MAX, historyEntrySchema } from './audit.ts';
-import type { CommandDefinition, OverloadedDefinition } from './command-definition.ts';
-import { followsSchema, mergeRecordSchema, mergesSchema } from './merge-record.ts';
-import { WHOLE_DISTRICT } from './operator-limits.ts';
-import { actorStateSchema, receiptSchema } from './replicated-actor.ts';
+import type { TObject } from 'typebox';
+import { type Static, Type } from '../schema.ts';
+import { auditFields } from './audit.ts';
 import { timingSchema } from './timing.ts';
-import { contractStateSchema, listTimingChanges } from './timing-change.ts';
+import { contractStateSchema } from './timing-change.ts';
 
 export const VOTERS_MAX = 7;
 export const MEMBERS_MAX = 1000;
+/** Number of other clusters that the replicated state remembers. */
+export const CLUSTERS_MAX = 64;
 
 /** The id of a node or a store in messages. */
 export const nameSchema = Type.String({
@@ -71,7 +29,7 @@ export const nameSchema = Type.String({
 
 const digest = Type.String({ pattern: '^[0-9a-f]{16}$' });
 
-/** The features that a node supports (`features.ts`). Later releases add names. */
+/** The features that a node supports (`required-features.ts`). Later releases add names. */
 export const featuresSchema = Type.Array(Type.String({ maxLength: 64 }), {
   maxItems: 64,
   description: 'Features that the node supports. A member must list all required ones.',
@@ -87,499 +45,57 @@ export const voterSchema = Type.Object(
 );
 export type Voter = Static<typeof voterSchema>;
 
-/**
- * Maximum number of concurrent preemptions. If a new preemption exceeds this limit, the oldest one
- * is ended.
- */
-export const PREEMPTIONS_MAX = 64;
+/** A list that the wire format requires, and that only a district fills. */
+const opaqueList = Type.Array(Type.Unknown());
 
-/**
- * Duration of a preemption call, in seconds. The duration has an upper limit, because the caller
- * might never clear the call.
- */
-const callDurationSchema = Type.Number({ exclusiveMinimum: 0, maximum: 600 });
-
-const preemptionFields = {
-  id: nameSchema,
-  intersection: idSchema,
-  group: idSchema,
-  afterS: Type.Optional(
-    Type.Number({
-      minimum: 0,
-      maximum: 600,
-      description:
-        'Delay before the preemption begins, in seconds. It runs from when the leader appends the call.',
-    }),
-  ),
-  forS: callDurationSchema,
-  isLocal: Type.Optional(
-    Type.Boolean({
-      description:
-        'True if the preemption call came from a cabinet input. The call then has the local rank of its signal group (`preemptRanks`), which by default takes precedence over all other calls.',
-    }),
-  ),
-};
-export const preemptionSchema = Type.Object(preemptionFields, {
-  title: 'Preemption',
-  description:
-    'A preemption call that requests green for a signal group. The signal group stays green until the call is cleared or `forS` seconds have elapsed.',
-});
-export type Preemption = Static<typeof preemptionSchema>;
-
-const retirementSchema = Type.Object(
-  {
-    nodes: Type.Array(nameSchema, { maxItems: MEMBERS_MAX }),
-    intersections: Type.Array(idSchema, { maxItems: MEMBERS_MAX }),
-  },
-  {
-    title: 'Retirement',
-    description:
-      'What an operator removes from the roster. An intersection is removed with its nodes, whereas a node leaves its intersection on the roster.',
-  },
-);
-export type Retirement = Static<typeof retirementSchema>;
-
-/** A member of another cluster. Its description travels as a value of a register. */
-export const mergedMemberSchema = Type.Object({
+const memberSchema = Type.Object({
   node: nameSchema,
   store: nameSchema,
-  serves: idSchema,
-  links: Type.Array(linkSchema, { maxItems: INTERSECTION_LINKS_MAX }),
+  links: opaqueList,
   features: Type.Optional(featuresSchema),
 });
-export type MergedMember = Static<typeof mergedMemberSchema>;
+export type Member = Static<typeof memberSchema>;
 
-/**
- * A command with the registers that it has written. `merge.record` contains such records, so this
- * type and `Command` are mutually recursive.
- */
-export interface CommandRecord {
-  readonly id: string;
-  readonly command: Command;
-  readonly writes: Write[];
-}
-
-export const commandRecordSchema = Type.Unsafe<CommandRecord>(
-  Type.Object(
-    {
-      id: Type.String({ maxLength: 128 }),
-      // The command that contains a record validates this one, because a schema cannot contain itself.
-      command: Type.Object({ kind: Type.String() }),
-      writes: Type.Array(writeSchema),
-    },
-    {
-      title: 'Command record',
-      description:
-        'A command as it was submitted, and the registers in which nothing has replaced it.',
-    },
-  ),
+export const directionSchema = Type.Object(
+  {
+    group: Type.String({ minLength: 1, maxLength: 64, description: 'Name of the other cluster.' }),
+    yields: Type.Boolean(),
+  },
+  { description: 'The final decision whether this cluster yields to one whose name ranks lower.' },
 );
+export type Direction = Static<typeof directionSchema>;
 
-/** The text of every entry that a merge appends. */
-export const MERGE_TEXT = 'records a merge with another cluster';
-
-/** Infers the parameters of a definition's functions from its schema. */
-const defineCommand = <S extends TSchema>(definition: CommandDefinition<S, keyof State>) =>
-  definition;
-
-const defineOverloadedCommand = <S extends TSchema, Meaning extends string>(
-  definition: OverloadedDefinition<S, Meaning>,
-) => definition;
-
-export const commandTable = {
+export const clusterCommands = {
   /**
    * The first log entry of every term. Committing this entry also commits the entries of earlier
-   * leaders (Raft, section 5.4.2). A leader that keeps registers states the `origin` of the commands
-   * that follow.
+   * leaders (Raft, section 5.4.2).
    */
-  'term.open': defineCommand({
-    schema: Type.Object({ leader: nameSchema, origin: Type.Optional(originSchema) }),
-    signature: 'none',
-    permission: null,
-    feature: null,
-    text: ({ leader }) => `${leader} starts its term as leader`,
-  }),
+  'term.open': Type.Object({ leader: nameSchema }),
+  /** Adds a node to the roster, or replaces its registration. */
+  'district.admit': Type.Object({ ...memberSchema.properties, ...auditFields }),
   /**
-   * Creates the registers from what is in force, once the last member has been upgraded. A new
-   * cluster does that with its first `term.open`. The values have `seen` the cluster's earlier ones.
+   * With `retire`, removes nodes from the roster and refuses their stores from then on. Otherwise
+   * removes `node`, which may join again.
    */
-  'registers.begin': defineCommand({
-    schema: Type.Object({
-      origin: originSchema,
-      seen: Type.Optional(suspendedRegistersSchema),
-    }),
-    signature: 'none',
-    permission: null,
-    feature: null,
-    text: () => 'all members are upgraded, and record the origins of commands',
+  'district.dismiss': Type.Object({
+    node: nameSchema,
+    retire: Type.Optional(
+      Type.Object({
+        nodes: Type.Array(nameSchema, { maxItems: MEMBERS_MAX }),
+        intersections: opaqueList,
+      }),
+    ),
+    ...auditFields,
   }),
-  /**
-   * Records a step of a merge with another cluster: its `direction`, a part of a state transfer,
-   * the `receipts` for whole state transfers, or a `keeper`, whose cabinet keeps the disputed
-   * description or the held override that it `follows`. `records` are merged into the registers,
-   * and `held` are held back. `unverified` names this cluster's own overrides that lack a valid
-   * signature, and `timing` is the timing that is in effect in it. `atMs` is the time of day, for
-   * conflicts in the history.
-   */
-  'merge.record': defineCommand({
-    schema: Type.Object({
-      direction: mergeRecordSchema.properties.direction,
-      receipts: mergeRecordSchema.properties.receipts,
-      records: Type.Optional(Type.Array(commandRecordSchema)),
-      held: Type.Optional(Type.Array(commandRecordSchema)),
-      roster: Type.Optional(Type.Array(mergedMemberSchema, { maxItems: MEMBERS_MAX })),
-      history: mergeRecordSchema.properties.history,
-      unverified: Type.Optional(Type.Array(Type.String())),
-      timing: Type.Optional(timingSchema),
-      atMs: Type.Optional(Type.Number({ minimum: 0 })),
-      keeper: Type.Optional(Type.Object({ node: idSchema, follows: followsSchema })),
-    }),
-    signature: 'operator',
-    permission: null,
-    feature: null,
-    text: () => MERGE_TEXT,
-  }),
-  /**
-   * Adds a node and the configuration of its intersection to the district. Any node that later
-   * registers the same intersection must have the same configuration. With `change`, an operator
-   * replaces the configuration instead.
-   */
-  'district.admit': defineOverloadedCommand({
-    schema: Type.Object({
-      node: nameSchema,
-      store: nameSchema,
-      intersection: Type.Optional(intersectionSchema),
-      links: Type.Array(linkSchema, { maxItems: 64 }),
-      features: Type.Optional(featuresSchema),
-      change: Type.Optional(intersectionChangeSchema),
-      ...auditFields,
-    }),
-    meanings: {
-      'member.admit': {
-        signature: 'none',
-        permission: null,
-        feature: null,
-        text: ({ node, intersection }) =>
-          `admits ${node}${intersection ? ` with ${intersection.id}` : ''}`,
-      },
-      'description.change': {
-        signature: 'endToEnd',
-        permission: ({ intersection }) =>
-          intersection && { command: 'change', intersections: [intersection.id] },
-        feature: null,
-        text: ({ intersection }) => `changes the description of ${intersection?.id}`,
-      },
-    },
-  }),
-  /**
-   * With `retire`, an operator removes nodes or intersections from the roster. Otherwise the
-   * command removes `node` with its intersection, as the leader of an application's cluster does
-   * on a full roster.
-   */
-  'district.dismiss': defineOverloadedCommand({
-    schema: Type.Object({
-      node: nameSchema,
-      retire: Type.Optional(retirementSchema),
-      ...auditFields,
-    }),
-    meanings: {
-      'member.dismiss': {
-        signature: 'endToEnd',
-        permission: null,
-        feature: null,
-        text: ({ node }) => `removes ${node}`,
-      },
-      'roster.retire': {
-        signature: 'endToEnd',
-        permission: null,
-        feature: null,
-        text: ({ retire }) => `retires ${retire?.intersections.concat(retire.nodes).join(', ')}`,
-      },
-    },
-  }),
+  /** Records the `direction` of a merge with another cluster. */
+  'merge.record': Type.Object({ direction: Type.Optional(directionSchema) }),
   /** Replaces the set of voters. The new set differs from the previous set by exactly one voter. */
-  'voters.change': defineCommand({
-    schema: Type.Object({ voters: Type.Array(voterSchema, { maxItems: VOTERS_MAX + 1 }) }),
-    signature: 'none',
-    permission: null,
-    feature: null,
-    text: ({ voters }) => `voters are ${voters.map(({ node }) => node).join(', ')}`,
-  }),
-  /**
-   * Adopts a plan for the intersections that the plan lists. `basedOn` is the digest of the plan that
-   * it was derived from. The leader refuses the command if a third plan is active.
-   */
-  'plan.adopt': defineCommand({
-    schema: Type.Object({
-      plan: planSchema,
-      free: Type.Optional(freeIntersectionsSchema),
-      basedOn: Type.Optional(digest),
-      ...auditFields,
-    }),
-    signature: 'operator',
-    permission: ({ plan }) => ({
-      command: 'plan',
-      intersections: plan.intersections.map(({ id }) => id),
-    }),
-    feature: null,
-    text: (command) => `plan ${command.plan.id}, ${describeCycle(planOf(command))}`,
-  }),
-  /**
-   * Makes the current leader's clock the time reference for right-of-way leases at shared
-   * intersections. The optional `to` field gives an upper bound on the offset between this clock
-   * and an earlier leader's clock.
-   */
-  'timescale.open': defineCommand({
-    schema: Type.Object({
-      ...timescaleFields,
-      to: Type.Optional(Type.Object({ term: count, boundMs: Type.Number({ minimum: 0 }) })),
-    }),
-    signature: 'none',
-    permission: null,
-    feature: null,
-    text: ({ term }) => `sets the leader’s clock as the time reference for term ${term}`,
-  }),
-  /**
-   * Registers the current incarnation of a node at a shared intersection. Only the registered
-   * incarnation may release the node's right-of-way leases early.
-   */
-  'right.enter': defineCommand({
-    schema: Type.Object({ node: nameSchema, incarnation: count }),
-    signature: 'none',
-    permission: null,
-    feature: null,
-    text: ({ node }) => `${node} registers at its shared intersection`,
-  }),
-  /**
-   * Grants right-of-way leases, which allow signal groups of a shared intersection to show green
-   * for a limited time. Times are measured on the clock of the latest leader, identified by `term`.
-   * The `present` field records when each node of the intersection was last known to be a member of
-   * this cluster.
-   */
-  'right.grant': defineCommand({
-    schema: Type.Object({
-      intersection: idSchema,
-      term: count,
-      nowMs: Type.Number(),
-      present: Type.Array(Type.Object({ node: nameSchema, sinceMs: Type.Number() }), {
-        maxItems: GROUPS_MAX,
-      }),
-      last: lastStageSchema,
-      grants: Type.Array(grantSchema, { minItems: 1, maxItems: GROUPS_MAX }),
-    }),
-    signature: 'none',
-    permission: null,
-    feature: null,
-    text: ({ last, intersection }) =>
-      `right-of-way lease for stage ${last.stage} at ${intersection}`,
-  }),
-  /**
-   * Reserves a period in which no signal group of a shared intersection may show green. During that
-   * period, an operator override may make all lamps flash amber or go dark.
-   */
-  'right.rest': defineCommand({
-    schema: Type.Object({
-      intersection: idSchema,
-      term: count,
-      nowMs: Type.Number(),
-      present: Type.Array(Type.Object({ node: nameSchema, sinceMs: Type.Number() }), {
-        maxItems: GROUPS_MAX,
-      }),
-      fromMs: Type.Number(),
-      untilMs: Type.Number(),
-    }),
-    signature: 'none',
-    permission: null,
-    feature: null,
-    text: ({ intersection }) => `${intersection} may flash or go dark for an operator override`,
-  }),
-  /**
-   * Releases a right-of-way lease early, so that it ends at `untilMs`. The node that holds the
-   * lease proposes this command.
-   */
-  'right.release': defineCommand({
-    schema: Type.Object({
-      intersection: idSchema,
-      node: nameSchema,
-      incarnation: count,
-      group: idSchema,
-      term: count,
-      fromMs: Type.Number(),
-      untilMs: Type.Number(),
-    }),
-    signature: 'none',
-    permission: null,
-    feature: null,
-    text: ({ node, group, intersection }) =>
-      `${node} releases the rest of the right-of-way lease for ${group} at ${intersection}`,
-  }),
-  /**
-   * Starts a preemption: a signal group receives green regardless of the plan. A call with an
-   * existing id renews the earlier call: it sets the end anew, and never postpones the start.
-   *
-   * The call's delay and duration run from when the leader appends it. Nodes count them down on their
-   * monotonic clocks, and a node that has missed the entry asks for the remainder (`calls.ask`).
-   */
-  'preempt.call': defineCommand({
-    schema: Type.Object({ ...preemptionFields, ...auditFields }),
-    signature: ({ isLocal }) => (isLocal === true ? 'none' : 'operator'),
-    permission: ({ intersection }) => ({ command: 'preempt', intersections: [intersection] }),
-    feature: ({ intersection }) => ({ feature: 'calls', targets: [intersection] }),
-    text: ({ group, intersection, forS }) =>
-      `green for ${group} at ${intersection}, ${forS} s at most`,
-  }),
-  /**
-   * Ends a preemption. With `acknowledges`, the command instead records in the history that an
-   * operator acknowledged the alarms of that intersection, sensor or node. With `merge`, it records
-   * a step of a merge in a cluster without registers.
-   *
-   * A node that clears an expired call sets `unlessRenewedAfter` to its commit index. The leader
-   * refuses the command if a later entry renews the call.
-   */
-  'preempt.clear': defineOverloadedCommand({
-    schema: Type.Object({
-      id: nameSchema,
-      unlessRenewedAfter: Type.Optional(count),
-      acknowledges: Type.Optional(Type.String({ maxLength: 200 })),
-      merge: Type.Optional(mergeRecordSchema),
-      ...auditFields,
-    }),
-    meanings: {
-      'preempt.end': {
-        signature: 'none',
-        permission: null,
-        feature: null,
-        text: ({ id }) => `preemption ${id} cleared`,
-      },
-      'alarm.acknowledge': {
-        signature: 'operator',
-        permission: () => ({ command: 'acknowledge', intersections: [] }),
-        feature: null,
-        // No client writes both fields, but a stored log must give the same history as before.
-        text: ({ merge, acknowledges }) =>
-          merge ? MERGE_TEXT : `alarms of ${acknowledges} acknowledged`,
-      },
-      'merge.step': {
-        signature: 'operator',
-        permission: null,
-        feature: null,
-        text: () => MERGE_TEXT,
-      },
-    },
-  }),
-  /**
-   * Transit signal priority: a signal group receives one early or extended green, within the limits
-   * of the plan. A priority call is so short-lived that it is not stored in the replicated state.
-   *
-   * A vehicle that states its travel time to the stop line (`etaS`) checks in: its call lasts until
-   * it checks out (`checksOut`) or the call expires. It updates the call by repeating the id.
-   */
-  'priority.call': defineOverloadedCommand({
-    schema: Type.Object({
-      id: nameSchema,
-      intersection: idSchema,
-      group: idSchema,
-      forS: callDurationSchema,
-      etaS: Type.Optional(Type.Number({ minimum: 0, maximum: 600 })),
-      checksOut: Type.Optional(Type.Boolean()),
-      ...auditFields,
-    }),
-    meanings: {
-      'priority.request': {
-        signature: 'operator',
-        permission: ({ intersection }) => ({ command: 'priority', intersections: [intersection] }),
-        feature: ({ intersection }) => ({ feature: 'calls', targets: [intersection] }),
-        text: ({ group, intersection }) => `priority for ${group} at ${intersection}`,
-      },
-      'priority.checkOut': {
-        signature: 'operator',
-        permission: ({ intersection }) => ({ command: 'priority', intersections: [intersection] }),
-        feature: ({ intersection }) => ({ feature: 'calls', targets: [intersection] }),
-        text: ({ group, intersection }) => `priority for ${group} at ${intersection} ended`,
-      },
-    },
-  }),
-  /**
-   * Sets an operator override, which lasts until it expires or is superseded. It replaces any
-   * conflicting overrides.
-   */
-  'order.give': defineCommand({
-    schema: Type.Object(orderGiveFields),
-    signature: 'endToEnd',
-    permission: (command) => ({ command: 'order', intersections: targetsOf(command) }),
-    feature: (command) => {
-      if (command.order === 'sensor' || command.order === 'sensitivity') return undefined;
-      const feature = orderedLamps([command]) ? 'lampOverrides' : 'controlOverrides';
-      return { feature, targets: targetsOf(command) };
-    },
-    text: (command) =>
-      `${formatTargets(command)}: override set: ${formatStoredOverride(command)}${formatOrderDuration(command)}`,
-  }),
-  /** Ends operator overrides at an intersection: all of them, all of one kind, or a single one. */
-  'order.end': defineCommand({
-    schema: Type.Object(orderEndFields),
-    signature: ({ untilMs }) => (untilMs === undefined ? 'operator' : 'none'),
-    permission: (command) => ({ command: 'order', intersections: targetsOf(command) }),
-    feature: null,
-    text: (command) => `${formatTargets(command)}: override ended: ${formatEndedOverride(command)}`,
-  }),
-  /**
-   * Confirms that the lamp driver of one node at a shared intersection has left normal signal
-   * operation. Each node confirms before an operator override makes the lamps flash amber or go
-   * dark. With `change`, the node instead confirms that its cabinet has completed that changeover.
-   */
-  'order.ready': defineOverloadedCommand({
-    schema: Type.Object({
-      intersection: idSchema,
-      node: nameSchema,
-      incarnation: count,
-      change: Type.Optional(changeIdSchema),
-    }),
-    meanings: {
-      'flash.ready': {
-        signature: 'none',
-        permission: null,
-        feature: null,
-        text: ({ node, intersection }) =>
-          `${node} has left normal signal operation at ${intersection}`,
-      },
-      'changeover.ready': {
-        signature: 'none',
-        permission: null,
-        feature: null,
-        text: ({ node, intersection }) => `${node} has changed over at ${intersection}`,
-      },
-    },
-  }),
-  /**
-   * Sets a time-of-day schedule for the plans in the district file. If `timetable` is omitted, the
-   * plans revert to the schedule in the file. `basedOn` is as in `plan.adopt`, and the digest of `null`
-   * stands for no timetable.
-   */
-  'timetable.set': defineCommand({
-    schema: Type.Object({
-      timetable: Type.Optional(timetableSchema),
-      basedOn: Type.Optional(digest),
-      ...auditFields,
-    }),
-    signature: 'operator',
-    permission: () => ({ command: 'plan', intersections: [WHOLE_DISTRICT] }),
-    feature: null,
-    text: ({ timetable }) =>
-      timetable ? 'plans follow an operator timetable' : 'plans revert to their configured hours',
-  }),
+  'voters.change': Type.Object({ voters: Type.Array(voterSchema, { maxItems: VOTERS_MAX + 1 }) }),
   /**
    * First step of a cluster configuration change: the timing parameters in `from` remain in effect,
    * and those in `to` are pending. All nodes accept peers with either configuration.
    */
-  'contract.prepare': defineCommand({
-    schema: Type.Object({ from: timingSchema, to: timingSchema, ...auditFields }),
-    signature: 'operator',
-    permission: () => ({ command: 'contract', intersections: [WHOLE_DISTRICT] }),
-    feature: null,
-    text: ({ from, to }) =>
-      `prepares a configuration change: ${listTimingChanges(from, to).join(', ')}`,
-  }),
+  'contract.prepare': Type.Object({ from: timingSchema, to: timingSchema, ...auditFields }),
   /**
    * Confirms that a node has applied and persisted the first step of a cluster configuration
    * change. `next` is the digest of the pending configuration. The confirmation is written to the
@@ -588,174 +104,75 @@ export const commandTable = {
    * configuration change therefore adds one log entry per member, the same number as was needed to
    * admit the members.
    */
-  'contract.ready': defineCommand({
-    schema: Type.Object({ next: digest, node: nameSchema, store: nameSchema }),
-    signature: 'none',
-    permission: null,
-    feature: null,
-    text: ({ node }) => `${node} is ready for the new configuration`,
-  }),
+  'contract.ready': Type.Object({ next: digest, node: nameSchema, store: nameSchema }),
   /**
    * Second step of a cluster configuration change: the new timing parameters take effect at this
    * log entry. `absent` lists the members that have not confirmed the first step.
    */
-  'contract.switch': defineCommand({
-    schema: Type.Object({
-      next: digest,
-      absent: Type.Array(nameSchema, { maxItems: MEMBERS_MAX }),
-    }),
-    signature: 'none',
-    permission: null,
-    feature: null,
-    text: ({ absent }) =>
-      `the new configuration is in effect${absent.length > 0 ? ` (absent: ${absent.join(', ')})` : ''}`,
+  'contract.switch': Type.Object({
+    next: digest,
+    absent: Type.Array(nameSchema, { maxItems: MEMBERS_MAX }),
   }),
   /** Cancels a cluster configuration change that has been prepared but has not yet taken effect. */
-  'contract.withdraw': defineCommand({
-    schema: Type.Object({ next: digest, ...auditFields }),
-    signature: 'operator',
-    permission: () => ({ command: 'contract', intersections: [WHOLE_DISTRICT] }),
-    feature: null,
-    text: () => 'withdraws the configuration change',
-  }),
-  /**
-   * Stores the next state of an application's replicated actor as JSON `text`, unless it is unchanged,
-   * and `receipts` for the events that have led to it. Only the leader of `term` appends it. It never
-   * occurs in a district, or in the cluster of a `clusterMember`.
-   */
-  'actor.commit': defineCommand({
-    schema: Type.Object({
-      term: count,
-      text: Type.Optional(Type.String()),
-      receipts: Type.Array(receiptSchema),
-    }),
-    signature: 'none',
-    permission: null,
-    // Its clusters have names of their own, which no earlier release joins.
-    feature: null,
-    text: () => 'stores the state of the replicated actor',
-  }),
+  'contract.withdraw': Type.Object({ next: digest, ...auditFields }),
 } as const;
 
-type CommandTable = typeof commandTable;
-/**
- * A command in the replicated log, discriminated by `kind`. `docs/reference/protocol.md` describes
- * each command.
- */
-export type Command = {
-  [K in keyof CommandTable]: { kind: K } & Static<CommandTable[K]['schema']>;
-}[keyof CommandTable];
+/** The schema of each kind of command, without the field `kind`. */
+export type CommandSchemas = Readonly<Record<string, TObject>>;
 
-export const requestIdOf = (command: Command): string | undefined =>
-  'requestId' in command ? command.requestId : undefined;
+/** The commands that a table of schemas declares, discriminated by `kind`. */
+export type CommandOf<Schemas extends CommandSchemas> = {
+  [Kind in keyof Schemas]: { kind: Kind } & Static<Schemas[Kind]>;
+}[keyof Schemas];
 
-/** The JSON Schema of all commands, discriminated by `kind`. */
-export const commandSchema = Type.Union(
-  Object.entries(commandTable).map(([kind, { schema }]) =>
-    Type.Object({ kind: Type.Literal(kind), ...schema.properties }),
-  ),
-  { title: 'Command' },
-);
+export type ClusterCommand = CommandOf<typeof clusterCommands>;
 
-export const entrySchema = Type.Object({
-  term: Type.Integer({ minimum: 0 }),
-  command: Type.Unsafe<Command>(commandSchema),
-});
+/** Any command in a log. `isKind` finds those of the cluster. */
+export type Command = { readonly kind: string; readonly [field: string]: unknown };
+
+/** A command has passed the schema of its kind before any machine receives it. */
+export const isKind = <Kind extends ClusterCommand['kind']>(
+  command: Command | undefined,
+  kind: Kind,
+): command is Extract<ClusterCommand, { kind: Kind }> => command?.kind === kind;
+
+export const requestIdOf = ({ requestId }: Command): string | undefined =>
+  typeof requestId === 'string' ? requestId : undefined;
+
+/** Creates the JSON Schema of all commands of a table. */
+export const createCommandSchema = (schemas: CommandSchemas) =>
+  Type.Union(
+    Object.entries(schemas).map(([kind, { properties }]) =>
+      Type.Object({ kind: Type.Literal(kind), ...properties }),
+    ),
+    { title: 'Command' },
+  );
+
 /** One entry of the log. */
-export type Entry = Static<typeof entrySchema>;
+export interface Entry<C extends Command = Command> {
+  term: number;
+  command: C;
+}
 
-export const memberSchema = Type.Object({
-  node: nameSchema,
-  store: nameSchema,
-  intersection: Type.Optional(intersectionSchema),
-  links: Type.Array(linkSchema),
-  features: Type.Optional(featuresSchema),
-});
-export type Member = Static<typeof memberSchema>;
+export const mergeFields = {
+  records: Type.Integer({ minimum: 0, description: 'Number of merge records so far.' }),
+  directions: Type.Array(directionSchema, { maxItems: CLUSTERS_MAX }),
+};
 
-/** The kinds of register (`registers.ts`). A merge puts them in force in this order, so append a new one. */
-export const REGISTER_KINDS = [
-  'node',
-  'order',
-  'description',
-  'plan',
-  'timetable',
-  'timing',
-  'preemption',
-] as const;
-export type RegisterKind = (typeof REGISTER_KINDS)[number];
-
-export const registersSchema = Type.Object(
-  {
-    ...positionSchema.properties,
-    records: Type.Array(commandRecordSchema),
-    held: Type.Array(commandRecordSchema, {
-      description: 'Commands of other clusters whose signature could not be verified.',
+/** The fields that the cluster keeps in every replicated state. */
+export const stateFields = {
+  voters: Type.Array(voterSchema),
+  members: Type.Array(memberSchema, { maxItems: MEMBERS_MAX }),
+  retired: Type.Optional(
+    Type.Array(voterSchema, {
+      maxItems: MEMBERS_MAX,
+      description: 'The stores of removed nodes, oldest first. They cannot join again.',
     }),
-    conflicts: Type.Array(Type.Object({ target: targetSchema, text: Type.String() }), {
-      description: 'The registers about which the alarm `mergeConflict` asks the operator.',
-    }),
-  },
-  {
-    title: 'Registers',
-    description: 'The origins of what operators have set. Absent while a member is not upgraded.',
-  },
-);
-export type Registers = Static<typeof registersSchema>;
+  ),
+  contract: Type.Optional(contractStateSchema),
+  merges: Type.Optional(Type.Object(mergeFields)),
+};
 
-export const stateSchema = Type.Object(
-  {
-    voters: Type.Array(voterSchema),
-    members: Type.Array(memberSchema, { maxItems: MEMBERS_MAX }),
-    retired: Type.Optional(
-      Type.Array(voterSchema, {
-        maxItems: MEMBERS_MAX,
-        description: 'The stores of removed nodes, oldest first. They cannot join again.',
-      }),
-    ),
-    plan: Type.Optional(planSchema),
-    free: Type.Optional(freeIntersectionsSchema),
-    unplanned: Type.Optional(
-      Type.Array(idSchema, {
-        maxItems: MEMBERS_MAX,
-        description: 'The intersections that the plan omitted when it was adopted.',
-      }),
-    ),
-    contract: Type.Optional(contractStateSchema),
-    timescales: Type.Optional(Type.Array(timescaleSchema)),
-    entered: Type.Optional(Type.Array(registrationSchema)),
-    rights: Type.Optional(Type.Array(rightOfWaySchema)),
-    changeovers: Type.Optional(Type.Array(changeoverSchema, { maxItems: MEMBERS_MAX })),
-    preemptions: Type.Optional(
-      Type.Array(preemptionSchema, {
-        maxItems: PREEMPTIONS_MAX,
-        description:
-          'Active preemptions, in the order in which they were last requested. The order of service depends on their ranks and start times.',
-      }),
-    ),
-    timetable: Type.Optional(timetableSchema),
-    orders: Type.Optional(
-      Type.Array(orderSchema, {
-        maxItems: MEMBERS_MAX * ORDERS_MAX,
-        description: 'Operator overrides, oldest first.',
-      }),
-    ),
-    registers: Type.Optional(registersSchema),
-    suspendedRegisters: Type.Optional(suspendedRegistersSchema),
-    merges: Type.Optional(mergesSchema),
-    actor: Type.Optional(actorStateSchema),
-    history: Type.Optional(
-      Type.Array(historyEntrySchema, {
-        maxItems: HISTORY_MAX,
-        description: 'The most recent operator commands and their authors, oldest first.',
-      }),
-    ),
-  },
-  { title: 'Replicated state' },
-);
-/**
- * The replicated state that results from applying the committed log: voters, members, plan, cluster
- * configuration, right-of-way leases, preemptions and operator overrides. Arrays are sorted by
- * node, term or intersection.
- */
+export const stateSchema = Type.Object(stateFields, { title: 'Replicated state' });
+/** What the cluster knows of the replicated state. Voters and members are sorted by node. */
 export type State = Static<typeof stateSchema>;

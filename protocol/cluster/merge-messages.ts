@@ -1,15 +1,10 @@
 /** The messages by which one cluster merges into another. */
 
+import { commandRecordSchema, mergedMemberSchema } from '../district/log/log-commands.ts';
+import { followsSchema, stateTransferVersionSchema } from '../district/log/merge-record.ts';
 import { count, Type } from '../schema.ts';
 import { HISTORY_MAX, historyEntrySchema } from './audit.ts';
-import {
-  commandRecordSchema,
-  MEMBERS_MAX,
-  mergedMemberSchema,
-  nameSchema,
-  VOTERS_MAX,
-} from './log-commands.ts';
-import { followsSchema, stateTransferVersionSchema } from './merge-record.ts';
+import { MEMBERS_MAX, nameSchema, VOTERS_MAX } from './log-commands.ts';
 import {
   addressSchema,
   district,

@@ -16,8 +16,8 @@
  * multicast.
  */
 
+import type { Command } from '../district/log/log-commands.ts';
 import type { Holder, RecordSet } from './key-records.ts';
-import type { Command } from './log-commands.ts';
 import type { OperatorLimits } from './operator-limits.ts';
 
 /**

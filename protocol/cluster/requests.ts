@@ -1,8 +1,8 @@
 /** Defines the requests, with which a machine invokes a side effect. */
 import type { lampSchema } from '../cabinet/lamp.ts';
 import type { Bridge } from '../cabinet/lamp-driver-lines.ts';
+import type { Command } from '../district/log/log-commands.ts';
 import type { Static } from '../schema.ts';
-import type { Command } from './log-commands.ts';
 import type { Message } from './messages.ts';
 import type { VoteRefusalCode } from './reason-codes.ts';
 

@@ -5,6 +5,8 @@
  * if an earlier release admitted it.
  */
 
+import { formatList } from '../list-text.ts';
+
 export const REQUIRED_FEATURES = [
   'orders',
   'timetables',
@@ -35,3 +37,15 @@ export const listMissingFeatures = ({ features = [] }: FeatureList): string[] =>
   REQUIRED_FEATURES.filter((feature) => !features.includes(feature));
 
 export const isOutdatedNode = (node: FeatureList): boolean => listMissingFeatures(node).length > 0;
+
+export const OUTDATED_REMEDY =
+  'upgrade to Greenwave 0.11.0 or later; another implementation must list the features, as docs/reference/protocol.md describes';
+
+/** Returns the reason to refuse the admission of an outdated node. */
+export const findMissingFeatures = (joining: FeatureList & { readonly node: string }): string[] => {
+  const missing = listMissingFeatures(joining);
+  if (missing.length === 0) return [];
+  return [
+    `${joining.node} lacks required features (${formatList(missing, REQUIRED_FEATURES.length)}): ${OUTDATED_REMEDY}`,
+  ];
+};

@@ -1,17 +1,17 @@
 /** The stored forms of the replicated state. */
-import type { Entry, State } from './log-commands.ts';
+import type { Command, Entry, State } from './log-commands.ts';
 
 /** The replicated state at `index`. It replaces all entries up to that index. */
-export interface Snapshot {
+export interface Snapshot<S extends State = State> {
   readonly index: number;
   readonly term: number;
-  readonly state: State;
+  readonly state: S;
 }
 
 /** The snapshot and log entries loaded from the store after a restart. */
-export interface StoredLog {
-  readonly base: Snapshot | null;
+export interface StoredLog<S extends State = State, C extends Command = Command> {
+  readonly base: Snapshot<S> | null;
   /** Log index of the first element of `entries`, which are consecutive. */
   readonly first: number;
-  readonly entries: readonly Entry[];
+  readonly entries: readonly Entry<C>[];
 }

@@ -11,13 +11,10 @@ import type { GreenwaveNode } from '../../actors/district/node/node.ts';
 import { readRosterView } from '../../actors/node/roster-view.ts';
 import type { RosterView } from '../../machines/district/alarms/watcher.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
-import type { Command, Voter } from '../../protocol/cluster/log-commands.ts';
-import {
-  buildRetireCommand,
-  isRetired,
-  isSameVoter,
-  LEAVING,
-} from '../../protocol/cluster/roster.ts';
+import type { Voter } from '../../protocol/cluster/log-commands.ts';
+import { isRetired, isSameVoter, LEAVING } from '../../protocol/cluster/roster.ts';
+import type { Command } from '../../protocol/district/log/log-commands.ts';
+import { buildRetireCommand } from '../../protocol/district/log/roster.ts';
 import { readReplica } from './cluster-view.ts';
 
 export interface Proposer extends Pick<GreenwaveNode, 'getSnapshot'> {

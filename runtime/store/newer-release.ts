@@ -6,7 +6,7 @@
  * recognise, must raise `format` in the store's `meta` record.
  */
 import type { Stored } from '../../machines/stored-state.ts';
-import { commandTable } from '../../protocol/cluster/log-commands.ts';
+import { commandTable } from '../../protocol/district/log/log-commands.ts';
 import { ORDER_KINDS } from '../../protocol/district/log/operator-orders.ts';
 import { OperatorError } from '../files/operator-error.ts';
 

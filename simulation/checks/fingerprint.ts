@@ -4,7 +4,7 @@
  * purpose, but is far too slow to run on every simulated event. Fingerprints are cached per object,
  * because values in machines are immutable.
  */
-import type { State } from '../../protocol/cluster/log-commands.ts';
+import type { State } from '../../protocol/district/log/log-commands.ts';
 
 const cache = new WeakMap<object, string>();
 

@@ -16,12 +16,12 @@ import {
   type SafetyViolation,
 } from '../../protocol/cabinet/lamp-safety-checker.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
-import type { Entry } from '../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import {
   createWaitingLimitChecker,
   type WaitingLimitChecker,
 } from '../../protocol/district/journal/waiting-limit-checker.ts';
+import type { Entry } from '../../protocol/district/log/log-commands.ts';
 import { CallChecker, callInvariants } from './call-invariants.ts';
 import {
   type ClusterRecord,

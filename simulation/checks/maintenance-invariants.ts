@@ -7,11 +7,12 @@
  */
 import type { CommandOutcome } from '../../actors/requests/command-submitter.ts';
 import { HISTORY_MAX, readAudit } from '../../protocol/cluster/audit.ts';
-import { decodeCommand } from '../../protocol/cluster/decoded-command.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
-import { type Command, requestIdOf, type State } from '../../protocol/cluster/log-commands.ts';
+import { requestIdOf } from '../../protocol/cluster/log-commands.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
+import { decodeCommand } from '../../protocol/district/log/decoded-command.ts';
+import type { Command, State } from '../../protocol/district/log/log-commands.ts';
 import { orderedLamps, targetsOf } from '../../protocol/district/log/operator-orders.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { ObservedNode } from './cluster-record.ts';

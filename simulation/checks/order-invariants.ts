@@ -4,8 +4,9 @@
  */
 import type { CommandOutcome } from '../../actors/requests/command-submitter.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
-import { type Command, requestIdOf } from '../../protocol/cluster/log-commands.ts';
+import { requestIdOf } from '../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
+import type { Command } from '../../protocol/district/log/log-commands.ts';
 import { orderedLamps, targetsOf } from '../../protocol/district/log/operator-orders.ts';
 import { isShared } from '../../protocol/district/queries.ts';
 import type { ObservedNode } from './cluster-record.ts';

@@ -13,7 +13,7 @@
 import { createLruCache } from '../../machines/collections/lru-cache.ts';
 import { type Decoded, decode } from '../../protocol/cluster/codec.ts';
 import type { InboundMessage, InboundMessageOf } from '../../protocol/cluster/event.ts';
-import type { Command } from '../../protocol/cluster/log-commands.ts';
+import type { Command } from '../../protocol/district/log/log-commands.ts';
 import { memoise } from '../../protocol/memoise.ts';
 
 /**

@@ -14,7 +14,7 @@ import type { Batch, Store } from '../../actors/io/storage.ts';
 import { LOG_END, logKey } from '../../machines/cluster/consensus/log.ts';
 import { type Stored, toStored } from '../../machines/stored-state.ts';
 import { nextIncarnation } from '../../protocol/cluster/incarnation.ts';
-import type { Entry } from '../../protocol/cluster/log-commands.ts';
+import type { Entry } from '../../protocol/district/log/log-commands.ts';
 import type { Random } from './random.ts';
 import type { VirtualClock } from './virtual-clock.ts';
 

@@ -6,10 +6,10 @@ import { COMMIT_TIMEOUT_MS, type CommandOutcome } from '../../actors/requests/co
 import { tentativeState } from '../../machines/cluster/consensus/replica-state.ts';
 import { buildPlan } from '../../machines/signals/coordination/plan-builder.ts';
 import { assert } from '../../protocol/assert.ts';
-import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import type { MessageAuthenticator } from '../../protocol/cluster/message-authentication.ts';
-import { buildRetireCommand, descriptionOf } from '../../protocol/cluster/roster.ts';
 import { digestOf } from '../../protocol/digest.ts';
+import type { Command, State } from '../../protocol/district/log/log-commands.ts';
+import { buildRetireCommand, descriptionOf } from '../../protocol/district/log/roster.ts';
 import { listCurrent, type Setting } from '../checks/command-ledger.ts';
 import type { InvariantName } from '../checks/invariants.ts';
 import type { Random } from '../district/random.ts';

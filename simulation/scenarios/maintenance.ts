@@ -1,10 +1,11 @@
 /** What technicians and operators do to a simulated district: replace boards, change and retire. */
 
 import { assert } from '../../protocol/assert.ts';
-import type { Command, State } from '../../protocol/cluster/log-commands.ts';
-import { buildRetireCommand, descriptionOf, isRetired } from '../../protocol/cluster/roster.ts';
+import { isRetired } from '../../protocol/cluster/roster.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
+import type { Command, State } from '../../protocol/district/log/log-commands.ts';
+import { buildRetireCommand, descriptionOf } from '../../protocol/district/log/roster.ts';
 import { intersectionOf, isShared, nodesOf } from '../../protocol/district/queries.ts';
 import type { Simulation } from '../district/simulation.ts';
 import { canLoseDisk } from './survivable-losses.ts';

@@ -1,8 +1,9 @@
 /** The parts of the real operator commands that a simulation cannot import, and is given instead. */
 import type { Batch } from '../../actors/io/storage.ts';
 import type { Stored } from '../../machines/stored-state.ts';
-import type { Command, State, Voter } from '../../protocol/cluster/log-commands.ts';
+import type { Voter } from '../../protocol/cluster/log-commands.ts';
 import type { MessageAuthenticator } from '../../protocol/cluster/message-authentication.ts';
+import type { Command, State } from '../../protocol/district/log/log-commands.ts';
 
 /** The shared key files of a district. Only the operator's can sign commands. */
 export interface DistrictKeys {

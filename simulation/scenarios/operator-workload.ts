@@ -3,7 +3,7 @@
  * hosts' clocks go wrong and responses get lost. The simulation's faults add stopped nodes.
  */
 import { COMMIT_TIMEOUT_MS } from '../../actors/requests/command-submitter.ts';
-import type { Command } from '../../protocol/cluster/log-commands.ts';
+import type { Command } from '../../protocol/district/log/log-commands.ts';
 import type { Random } from '../district/random.ts';
 import type { Simulation } from '../district/simulation.ts';
 

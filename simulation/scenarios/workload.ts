@@ -5,9 +5,9 @@
 
 import type { Replica } from '../../machines/cluster/consensus/replica-state.ts';
 import { buildPlan } from '../../machines/signals/coordination/plan-builder.ts';
-import { intersectionsOf } from '../../protocol/cluster/roster.ts';
 import { checkPlan } from '../../protocol/district/check-intersection.ts';
 import { createAdoptCommand } from '../../protocol/district/log/free-plans.ts';
+import { intersectionsOf } from '../../protocol/district/log/roster.ts';
 import { isShared } from '../../protocol/district/queries.ts';
 import type { Simulation } from '../district/simulation.ts';
 

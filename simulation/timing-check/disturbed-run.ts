@@ -3,7 +3,7 @@
  * had its effect, ends them in order, and waits for normal operation. Every red has a waiting vehicle.
  */
 import { isGreen, isOutOfService } from '../../protocol/cabinet/lamp.ts';
-import type { Command } from '../../protocol/cluster/log-commands.ts';
+import type { Command } from '../../protocol/district/log/log-commands.ts';
 import type { Order } from '../../protocol/district/log/operator-orders.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import { findBrokenRules, formatTime, listAllReds } from './rules-oracle.ts';

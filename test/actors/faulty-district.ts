@@ -5,7 +5,7 @@ import { type Store, volatileStore } from '../../actors/io/storage.ts';
 import { readQuorumStatus } from '../../actors/node/roster-view.ts';
 import type { CommandOutcome } from '../../actors/requests/command-submitter.ts';
 import type { Replica } from '../../machines/cluster/consensus/replica-state.ts';
-import type { Command } from '../../protocol/cluster/log-commands.ts';
+import type { Command } from '../../protocol/district/log/log-commands.ts';
 import { formatVoters } from '../../protocol/quorum-status.ts';
 import { type RetainedStore, retainStore } from '../../runtime/store/retained-store.ts';
 import { TestDistrict, type TestNode } from './test-district.ts';

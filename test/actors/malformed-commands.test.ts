@@ -2,7 +2,7 @@
 import { beforeAll, expect, test } from 'vitest';
 import { encode } from '../../protocol/cluster/codec.ts';
 import { COMMAND_BYTES_MAX } from '../../protocol/cluster/command-format.ts';
-import type { Command } from '../../protocol/cluster/log-commands.ts';
+import type { Command } from '../../protocol/district/log/log-commands.ts';
 import { FRAME_BYTES_MAX } from '../../transport/transport.ts';
 import { COMMITTED, FaultyDistrict } from './faulty-district.ts';
 

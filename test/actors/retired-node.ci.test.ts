@@ -1,6 +1,6 @@
 /** Tests that commands reach the district, and not the old cluster of a node that it has retired. */
 import { expect, test } from 'vitest';
-import { buildRetireCommand } from '../../protocol/cluster/roster.ts';
+import { buildRetireCommand } from '../../protocol/district/log/roster.ts';
 import { buildRecoveredStore } from '../../runtime/district/store/new-cluster.ts';
 import { COMMITTED, darkOrder, FaultyDistrict } from './faulty-district.ts';
 

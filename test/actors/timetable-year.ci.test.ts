@@ -7,8 +7,8 @@ import { createLocalTimeConverter, getDayNames } from '../../actors/bus/clock.ts
 import { coordinationMachine } from '../../machines/signals/coordination/coordination.ts';
 import { selectNextPlan } from '../../machines/signals/coordination/plan-selection.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
-import type { State } from '../../protocol/cluster/log-commands.ts';
 import { lan } from '../../protocol/cluster/timing.ts';
+import type { State } from '../../protocol/district/log/log-commands.ts';
 import type { ConfiguredPlan } from '../../protocol/district/plan.ts';
 import { MachineRunner, only } from '../machines/machine-runner.ts';
 import { crossroads } from '../machines/signals/signal-control/two-stage-intersection.ts';

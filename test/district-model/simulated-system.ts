@@ -1,8 +1,8 @@
 /** Complete nodes in virtual time, as a system for the district model. */
 import { expect } from 'vitest';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
-import type { Command } from '../../protocol/cluster/log-commands.ts';
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
+import type { Command } from '../../protocol/district/log/log-commands.ts';
 import { createDistrict } from '../../simulation/district/generated-district.ts';
 import { createSimulation } from '../../simulation/district/simulation.ts';
 import { crossroad } from '../e2e/crossroads.ts';

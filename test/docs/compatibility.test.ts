@@ -3,8 +3,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { CABINET_FEATURES } from '../../protocol/cluster/command-definition.ts';
 import { REQUIRED_FEATURES } from '../../protocol/cluster/required-features.ts';
+import { CABINET_FEATURES } from '../../protocol/district/log/command-definition.ts';
 import { PREVIOUS_RELEASE } from '../../tools/releases/previous-release.ts';
 import { ROOT } from '../source-text.ts';
 

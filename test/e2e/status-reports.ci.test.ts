@@ -3,9 +3,9 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { decode, encode } from '../../protocol/cluster/codec.ts';
 import type { InboundMessageOf } from '../../protocol/cluster/event.ts';
-import { NODE_FEATURES } from '../../protocol/cluster/features.ts';
 import type { Message } from '../../protocol/cluster/messages.ts';
 import { discoveryDefault } from '../../protocol/cluster/timing.ts';
+import { NODE_FEATURES } from '../../protocol/district/log/features.ts';
 import { udpTcp } from '../../transport/sockets/udp-tcp.ts';
 import { crossroads } from './crossroads.ts';
 import { discoveryPort, Sandbox } from './processes.ts';

@@ -3,9 +3,9 @@
  * conflicts, permissive turns and stages, and they pass district validation.
  */
 
-import type { Member } from '../../protocol/cluster/log-commands.ts';
 import { checkIntersection, conflictsOf } from '../../protocol/district/check-intersection.ts';
 import type { Group, Intersection, Stage } from '../../protocol/district/district.ts';
+import type { Member } from '../../protocol/district/log/log-commands.ts';
 
 export type Random = () => number;
 

@@ -6,6 +6,7 @@ import { checkCommandFormat } from '../../protocol/cluster/command-format.ts';
 import { checkCity } from '../../protocol/district/check-city.ts';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
 import type { DistrictFile, Intersection } from '../../protocol/district/district.ts';
+import { commandSchemas } from '../../protocol/district/log/log-commands.ts';
 
 const listProblems = (file: DistrictFile): string[] => {
   const result = checkDistrict(file);
@@ -36,7 +37,13 @@ test('the largest valid intersection can be admitted, and a larger one is refuse
   const intersection = withGroups(26);
   expect(listProblems({ name: 'town', intersections: [intersection] })).toEqual([]);
   expect(
-    checkCommandFormat({ kind: 'district.admit', node: 'n1', store: 's', intersection, links: [] }),
+    checkCommandFormat(commandSchemas, {
+      kind: 'district.admit',
+      node: 'n1',
+      store: 's',
+      intersection,
+      links: [],
+    }),
   ).toEqual([]);
   expect(listProblems({ name: 'town', intersections: [withGroups(27)] })).toEqual([
     expect.stringMatching(/^intersections,0 has \d+ bytes .* at most 250000/),

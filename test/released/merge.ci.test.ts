@@ -5,7 +5,7 @@
 import { expect, test } from 'vitest';
 import { replayLog } from '../../machines/cluster/consensus/stored-log.ts';
 import { operatorPlanOf } from '../../machines/district/commands/plan-ids.ts';
-import { intersectionsOf } from '../../protocol/cluster/roster.ts';
+import { intersectionsOf } from '../../protocol/district/log/roster.ts';
 import { readDistrict } from '../../runtime/district/files/district-file.ts';
 import { createSimulation } from '../../simulation/district/simulation.ts';
 import { expectMerged, wait } from '../simulation/scenarios/merges.ts';

@@ -6,8 +6,8 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { apply, initialState } from '../../machines/district/replicated-state/apply-command.ts';
-import { decodeCommand } from '../../protocol/cluster/decoded-command.ts';
 import { digestOf } from '../../protocol/digest.ts';
+import { decodeCommand } from '../../protocol/district/log/decoded-command.ts';
 import { releasedFile } from './releases.ts';
 import { readStore, STORE_FIXTURES, unpackStores } from './stores.ts';
 

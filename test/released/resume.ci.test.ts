@@ -1,9 +1,9 @@
 /** Starts all nodes of a simulated district on the records of the stores that releases have written. */
 import { expect, test } from 'vitest';
 import { replayLog } from '../../machines/cluster/consensus/stored-log.ts';
-import { NODE_FEATURES } from '../../protocol/cluster/features.ts';
-import { buildRetireCommand } from '../../protocol/cluster/roster.ts';
 import { digestOf } from '../../protocol/digest.ts';
+import { NODE_FEATURES } from '../../protocol/district/log/features.ts';
+import { buildRetireCommand } from '../../protocol/district/log/roster.ts';
 import { readDistrict } from '../../runtime/district/files/district-file.ts';
 import { decodeRecord } from '../../runtime/store/checksummed-record.ts';
 import { loadLevel } from '../../runtime/store/level-module.ts';

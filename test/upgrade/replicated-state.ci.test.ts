@@ -7,7 +7,7 @@ import { expect, test } from 'vitest';
 import type { Replica } from '../../machines/cluster/consensus/replica-state.ts';
 import { digestDisplacedOrders } from '../../machines/district/proposals/derived-commands.ts';
 import type { Context as Phases } from '../../machines/signals/signal-control/phases-context.ts';
-import type { Command } from '../../protocol/cluster/log-commands.ts';
+import type { Command } from '../../protocol/district/log/log-commands.ts';
 import { createNode } from '../../runtime/district/create-node.ts';
 import { createRandom } from '../../simulation/district/random.ts';
 import { Disk } from '../../simulation/district/simulated-disk.ts';

@@ -7,8 +7,10 @@
 import { readFileSync } from 'node:fs';
 import { nodeMachines } from '../../machines/node.ts';
 import { facts } from '../../protocol/cluster/local-events.ts';
-import { commandTable } from '../../protocol/cluster/log-commands.ts';
+import { type CommandSchemas, clusterCommands } from '../../protocol/cluster/log-commands.ts';
+import { memberCommands } from '../../protocol/cluster/member-commands.ts';
 import { journalTable, UNJOURNALED_FACTS } from '../../protocol/district/journal/journal.ts';
+import { commandTable } from '../../protocol/district/log/log-commands.ts';
 import { resolvePackagePath } from '../../runtime/files/installation.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { findMachineFile } from '../../xstate-tools/test-generator/command/machine-file.ts';
@@ -127,14 +129,21 @@ export const factTables = (): string => {
 
 /** Generates the table of replicated log commands, with the types of their fields. */
 export const commandTables = (): string => {
-  const descriptionOf = createDescriptionLookup('protocol/cluster/log-commands.ts', 'commandTable');
+  const descriptionOf = (kind: string, schema: object): string => {
+    const isShared = (schemas: CommandSchemas) => schemas[kind] === schema;
+    if (isShared(clusterCommands))
+      return createDescriptionLookup('protocol/cluster/log-commands.ts', 'clusterCommands')(kind);
+    if (isShared(memberCommands))
+      return createDescriptionLookup('protocol/cluster/member-commands.ts', 'memberCommands')(kind);
+    return createDescriptionLookup('protocol/district/log/log-commands.ts', 'commandTable')(kind);
+  };
   const formatTypedField = ({ name, isOptional, schema }: Field): string =>
     `\`${name}\`${isOptional ? '?' : ''}: ${formatShortType(schema, name)}`;
   return [
     '| Kind | Fields | Description |\n|---|---|---|',
     ...Object.entries(commandTable).map(
       ([kind, { schema }]) =>
-        `| \`${kind}\` | ${fieldsOf(schema).map(formatTypedField).join('; ')} | ${descriptionOf(kind)} |`,
+        `| \`${kind}\` | ${fieldsOf(schema).map(formatTypedField).join('; ')} | ${descriptionOf(kind, schema)} |`,
     ),
   ].join('\n');
 };

@@ -11,10 +11,10 @@ import type { StoredLog } from '../../machines/cluster/consensus/replica-state.t
 import { applyLogWrite } from '../../machines/cluster/consensus/stored-log.ts';
 import { initialState } from '../../machines/district/replicated-state/apply-command.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
-import type { Entry } from '../../protocol/cluster/log-commands.ts';
 import type { Message } from '../../protocol/cluster/messages.ts';
 import type { Write } from '../../protocol/cluster/requests.ts';
 import { lan } from '../../protocol/cluster/timing.ts';
+import type { Entry } from '../../protocol/district/log/log-commands.ts';
 import { createRandom } from './byte-mutator.ts';
 import type { FuzzTarget } from './fuzz-target.ts';
 

@@ -6,12 +6,12 @@
 
 import { applyOrder, endOrders } from '../../machines/district/commands/overrides.ts';
 import { applyAlarmChange } from '../../protocol/alarms.ts';
-import { decodeCommand } from '../../protocol/cluster/decoded-command.ts';
 import type { Fact } from '../../protocol/cluster/event.ts';
-import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import { isVacant } from '../../protocol/cluster/roster.ts';
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
+import { decodeCommand } from '../../protocol/district/log/decoded-command.ts';
 import { planOf } from '../../protocol/district/log/free-plans.ts';
+import type { Command, State } from '../../protocol/district/log/log-commands.ts';
 import type { Order } from '../../protocol/district/log/operator-orders.ts';
 import { markFreeIntersections } from '../../protocol/district/plan.ts';
 import { clusterOf, findElectedTerm, isNewEntry, isSameCluster, logOf } from './clusters.ts';

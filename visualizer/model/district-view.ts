@@ -12,12 +12,13 @@
 
 import type { DistrictAlarm } from '../../protocol/alarms.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
-import type { Command, Voter } from '../../protocol/cluster/log-commands.ts';
+import type { Voter } from '../../protocol/cluster/log-commands.ts';
 import type { Topology } from '../../protocol/cluster/membership-messages.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import type { Intersection, Link } from '../../protocol/district/district.ts';
 import type { DetectionState } from '../../protocol/district/journal/activity-lines.ts';
 import type { LogTail } from '../../protocol/district/journal/journal.ts';
+import type { Command } from '../../protocol/district/log/log-commands.ts';
 import type { Order } from '../../protocol/district/log/operator-orders.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';

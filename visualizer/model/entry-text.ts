@@ -1,8 +1,9 @@
 /** The text of a log entry in the Cluster view. Unlike the history, it compares admissions. */
-import { formatLogCommand } from '../../protocol/cluster/command-traits.ts';
-import { decodeCommand } from '../../protocol/cluster/decoded-command.ts';
+
 import { LEAVING } from '../../protocol/cluster/roster.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
+import { formatLogCommand } from '../../protocol/district/log/command-traits.ts';
+import { decodeCommand } from '../../protocol/district/log/decoded-command.ts';
 import type { LogEntry } from './district-view.ts';
 import { joinWithAnd } from './wording.ts';
 

@@ -4,13 +4,13 @@
  * their start times; the steps are derived from the journal when a replay begins.
  */
 
-import { formatLogCommand, isOperatorCommand } from '../../protocol/cluster/command-traits.ts';
-import { decodeCommand } from '../../protocol/cluster/decoded-command.ts';
 import type { Fact } from '../../protocol/cluster/event.ts';
-import { MERGE_TEXT } from '../../protocol/cluster/log-commands.ts';
 import { isSuccession } from '../../protocol/cluster/reason-codes.ts';
 import { LEAVING } from '../../protocol/cluster/roster.ts';
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
+import { formatLogCommand, isOperatorCommand } from '../../protocol/district/log/command-traits.ts';
+import { decodeCommand } from '../../protocol/district/log/decoded-command.ts';
+import { MERGE_TEXT } from '../../protocol/district/log/log-commands.ts';
 import { findElectedTerm, logOf, viewCluster } from './clusters.ts';
 import { type DistrictView, leaderOf, type NodeView, roleOf } from './district-view.ts';
 import { EPISODE_KINDS, type Episode, type Fault, type Incident } from './episode-view.ts';

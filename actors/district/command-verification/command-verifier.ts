@@ -31,17 +31,17 @@ import { isSuperseded } from '../../../machines/district/replicated-state/log-re
 import type { Followed } from '../../../machines/followed-commands.ts';
 import type { Stored } from '../../../machines/stored-state.ts';
 import type { BusEvent, Emitted, FactOf } from '../../../protocol/cluster/event.ts';
+import type { Write } from '../../../protocol/cluster/requests.ts';
+import { canonicalJson } from '../../../protocol/digest.ts';
+import type { Intersection } from '../../../protocol/district/district.ts';
 import {
   type Command,
   type CommandRecord,
   commandSchema,
   type State,
-} from '../../../protocol/cluster/log-commands.ts';
-import type { Write } from '../../../protocol/cluster/requests.ts';
-import type { Snapshot } from '../../../protocol/cluster/stored-log.ts';
-import { canonicalJson } from '../../../protocol/digest.ts';
-import type { Intersection } from '../../../protocol/district/district.ts';
+} from '../../../protocol/district/log/log-commands.ts';
 import type { Order } from '../../../protocol/district/log/operator-orders.ts';
+import type { Snapshot } from '../../../protocol/district/log/stored-log.ts';
 import { schemaCheck } from '../../../protocol/schema-check.ts';
 import { isCabinetCommand } from '../../wire/command-signature.ts';
 import {

@@ -15,12 +15,13 @@ import {
   isConfirmedIn,
 } from '../../../machines/district/description/description-choice.ts';
 import type { Followed, FollowedDescription } from '../../../machines/followed-commands.ts';
-import { decodeCommand } from '../../../protocol/cluster/decoded-command.ts';
-import type { Command, Member, State, Voter } from '../../../protocol/cluster/log-commands.ts';
+import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import { isRetired, isSameVoter, VACANT } from '../../../protocol/cluster/roster.ts';
 import { canonicalJson, digestOf } from '../../../protocol/digest.ts';
 import { hasSameNodes } from '../../../protocol/district/change/wiring.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import { decodeCommand } from '../../../protocol/district/log/decoded-command.ts';
+import type { Command, Member, State } from '../../../protocol/district/log/log-commands.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import { type Evidence, selectCommand, withEnded } from './evidence.ts';
 

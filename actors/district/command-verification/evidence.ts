@@ -1,5 +1,5 @@
 /** What a cabinet judges an order, a description or a retirement by. */
-import type { Command, CommandRecord } from '../../../protocol/cluster/log-commands.ts';
+import type { Command, CommandRecord } from '../../../protocol/district/log/log-commands.ts';
 
 export interface Evidence {
   /** The commands that may have caused it, from whatever source. */

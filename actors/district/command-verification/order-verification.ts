@@ -11,8 +11,8 @@ import {
 } from '../../../machines/district/commands/overrides.ts';
 import { hasEnded, toValues } from '../../../machines/district/registers/register-values.ts';
 import type { Followed, FollowedOrder } from '../../../machines/followed-commands.ts';
-import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import { digestOf } from '../../../protocol/digest.ts';
+import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import { type Order, targetsOf } from '../../../protocol/district/log/operator-orders.ts';
 import { type Evidence, selectCommand, withEnded } from './evidence.ts';
 

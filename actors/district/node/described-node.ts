@@ -22,10 +22,10 @@ import { hasLog } from '../../../machines/district/description/startup-status.ts
 import { pendingCarried } from '../../../machines/district/merge/carried.ts';
 import { saveCountdowns } from '../../../machines/district/orders/countdowns.ts';
 import { assert } from '../../../protocol/assert.ts';
-import { decodeCommand } from '../../../protocol/cluster/decoded-command.ts';
 import type { BusEvent, Emitted } from '../../../protocol/cluster/event.ts';
 import { canonicalJson, digestOf } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import { decodeCommand } from '../../../protocol/district/log/decoded-command.ts';
 import { intersectionOf, isShared } from '../../../protocol/district/queries.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { resolveSchedule } from '../../../protocol/district/schedule.ts';

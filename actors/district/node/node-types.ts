@@ -8,12 +8,12 @@ import type {
 import type { nodeMachines } from '../../../machines/node.ts';
 import type { Forecast } from '../../../machines/signals/vehicle-detection/links/platoon-forecast.ts';
 import type { decode, encode } from '../../../protocol/cluster/codec.ts';
-import type { NodeFeature } from '../../../protocol/cluster/features.ts';
-import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import type { MessageAuthenticator } from '../../../protocol/cluster/message-authentication.ts';
 import type { Message } from '../../../protocol/cluster/messages.ts';
 import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
+import type { NodeFeature } from '../../../protocol/district/log/features.ts';
 import type { DescriptionStatus } from '../../../protocol/district/log/intersection-change.ts';
+import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { GroupForecast } from '../../../protocol/district/status/signal-forecast.ts';
 import type { StartupStatus } from '../../../protocol/district/status/startup-status.ts';

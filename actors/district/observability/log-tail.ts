@@ -1,9 +1,13 @@
 /** Describes the end of a node's log for the journal, with the operators' uncommitted commands. */
 import { lastIndexOf } from '../../../machines/cluster/consensus/log.ts';
 import type { Replica } from '../../../machines/cluster/consensus/replica-state.ts';
-import { formatLogCommand, isOperatorCommand } from '../../../protocol/cluster/command-traits.ts';
-import { type Command, requestIdOf } from '../../../protocol/cluster/log-commands.ts';
+import { requestIdOf } from '../../../protocol/cluster/log-commands.ts';
 import type { LogTail } from '../../../protocol/district/journal/journal.ts';
+import {
+  formatLogCommand,
+  isOperatorCommand,
+} from '../../../protocol/district/log/command-traits.ts';
+import type { Command } from '../../../protocol/district/log/log-commands.ts';
 
 /** Number of entries whose terms are listed. */
 const TERMS_MAX = 16;

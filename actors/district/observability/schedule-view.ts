@@ -6,8 +6,8 @@ import {
   isSamePlan,
   selectDuePlan,
 } from '../../../machines/signals/coordination/plan-selection.ts';
-import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
 import { planOf } from '../../../protocol/district/log/free-plans.ts';
+import { intersectionsOf } from '../../../protocol/district/log/roster.ts';
 import { findScheduledPlan, listScheduledPlans } from '../../../protocol/district/schedule.ts';
 import {
   listUncoordinated,

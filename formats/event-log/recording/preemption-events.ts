@@ -8,7 +8,7 @@ import {
   findEffectiveCommand,
 } from '../../../machines/district/orders/active-calls.ts';
 import { isGreen, type Lamps } from '../../../protocol/cabinet/lamp.ts';
-import { decodeCommand } from '../../../protocol/cluster/decoded-command.ts';
+import { decodeCommand } from '../../../protocol/district/log/decoded-command.ts';
 import {
   PREEMPT_CALL,
   PREEMPT_DWELL,

@@ -14,10 +14,10 @@ import { findCorridors } from '../../../machines/signals/coordination/corridors.
 import { applyPlanChanges } from '../../../machines/signals/coordination/plan-changes.ts';
 import { selectNextPlan } from '../../../machines/signals/coordination/plan-selection.ts';
 import { mod } from '../../../protocol/arithmetic.ts';
-import type { State } from '../../../protocol/cluster/log-commands.ts';
-import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
 import type { Days } from '../../../protocol/district/calendar.ts';
 import type { Border, Link } from '../../../protocol/district/district.ts';
+import type { State } from '../../../protocol/district/log/log-commands.ts';
+import { intersectionsOf } from '../../../protocol/district/log/roster.ts';
 import type { ConfiguredPlan, IntersectionPlan, Plan } from '../../../protocol/district/plan.ts';
 import type { Timetable } from '../../../protocol/district/plan-timetable.ts';
 import { resolveSchedule } from '../../../protocol/district/schedule.ts';

@@ -8,8 +8,8 @@ import type { Msg, NatsConnection, Subscription } from '@nats-io/transport-node'
 import { realClock } from '../../../actors/bus/clock.ts';
 import { TokenBucket } from '../../../actors/wire/rate-limit.ts';
 import { formatAuthor } from '../../../protocol/cluster/audit.ts';
-import { formatLogCommand } from '../../../protocol/cluster/command-traits.ts';
 import type { BusEvent } from '../../../protocol/cluster/event.ts';
+import { formatLogCommand } from '../../../protocol/district/log/command-traits.ts';
 import { Type } from '../../../protocol/schema.ts';
 import { type SchemaCheck, schemaCheck } from '../../../protocol/schema-check.ts';
 import type { Observer } from '../../../runtime/district/operator/observer.ts';

@@ -6,8 +6,8 @@
 
 import { isEndedBy, isLampOrder } from '../../../machines/district/commands/overrides.ts';
 import { findOutdatedBase } from '../../../machines/district/proposals/derived-commands.ts';
-import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import { digestOf } from '../../../protocol/digest.ts';
+import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import { type Order, orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
 import { cycleTimingOf, markFreeIntersections, runsFree } from '../../../protocol/district/plan.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';

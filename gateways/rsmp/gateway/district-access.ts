@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Audit, toAuditName } from '../../../protocol/cluster/audit.ts';
-import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
+import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import type { Observer } from '../../../runtime/district/operator/observer.ts';
 import { OperatorError, UnknownOutcomeError } from '../../../runtime/files/operator-error.ts';
 import { UncertainOutcomeError } from '../session/equipment.ts';

@@ -11,10 +11,10 @@ import {
   isIneffectiveCycleChange,
   type PlanChanges,
 } from '../../../machines/signals/coordination/plan-changes.ts';
-import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
-import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
 import { checkPlan } from '../../../protocol/district/check-intersection.ts';
 import { createAdoptCommand, planOf } from '../../../protocol/district/log/free-plans.ts';
+import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
+import { intersectionsOf } from '../../../protocol/district/log/roster.ts';
 import type { DistrictNumbers } from '../../../protocol/district/numbers.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';

@@ -3,7 +3,7 @@
  * is derived from the plan schedule in the district file.
  */
 import { deriveFrom } from '../../../machines/district/proposals/derived-commands.ts';
-import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
+import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import type { DistrictNumbers } from '../../../protocol/district/numbers.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { describeMissingTimeZone } from '../../../protocol/district/time-zone.ts';

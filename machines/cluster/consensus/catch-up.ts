@@ -11,8 +11,8 @@ import {
   PREPARE_ENTRIES_MAX,
 } from '../../../protocol/cluster/consensus-messages.ts';
 import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
-import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { ALL, type Send } from '../../../protocol/cluster/requests.ts';
+import type { State } from '../../../protocol/district/log/log-commands.ts';
 import { describeBacklog } from '../../district/proposals/leader-rules.ts';
 import { entriesAfter, lastIndexOf, termAt } from './log.ts';
 import { buildAppendMessage, followerOf } from './replica-leader.ts';

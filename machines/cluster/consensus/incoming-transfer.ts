@@ -5,8 +5,8 @@
  * transfer simply starts again.
  */
 
-import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import type { Message } from '../../../protocol/cluster/messages.ts';
+import type { Command } from '../../../protocol/district/log/log-commands.ts';
 import {
   findTransferObstacle,
   isTransferred,

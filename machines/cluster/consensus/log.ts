@@ -2,7 +2,7 @@
  * The Raft log as immutable plain data: the entries that have not been compacted. Indices start at
  * 1 (Raft section 5.3). Index 0 with term 0 represents the cluster bootstrap.
  */
-import type { Entry } from '../../../protocol/cluster/log-commands.ts';
+import type { Entry } from '../../../protocol/district/log/log-commands.ts';
 
 export interface Log {
   /** Index and term of the entry that precedes the first retained entry. */

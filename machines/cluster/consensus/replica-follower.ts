@@ -3,7 +3,7 @@
  * are on disk, and requests missing ones. Pure helper functions for `replica.ts`.
  */
 import type { Emitted, InboundMessageOf } from '../../../protocol/cluster/event.ts';
-import { type State, stateSchema } from '../../../protocol/cluster/log-commands.ts';
+import { type State, stateSchema } from '../../../protocol/district/log/log-commands.ts';
 import { parseValidJson } from '../../../protocol/json.ts';
 import { schemaCheck } from '../../../protocol/schema-check.ts';
 import { createLruCache } from '../../collections/lru-cache.ts';

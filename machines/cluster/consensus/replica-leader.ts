@@ -12,16 +12,15 @@ import {
   PREPARE_ENTRIES_MAX,
 } from '../../../protocol/cluster/consensus-messages.ts';
 import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
-import {
-  type Command,
-  type Entry,
-  requestIdOf,
-  VOTERS_MAX,
-  type Voter,
-} from '../../../protocol/cluster/log-commands.ts';
+import { requestIdOf, VOTERS_MAX, type Voter } from '../../../protocol/cluster/log-commands.ts';
 import { ALL } from '../../../protocol/cluster/requests.ts';
 import { validateActiveContract } from '../../../protocol/cluster/timing-change.ts';
 import { digestOf } from '../../../protocol/digest.ts';
+import {
+  type Command,
+  commandSchemas,
+  type Entry,
+} from '../../../protocol/district/log/log-commands.ts';
 import type { Origin } from '../../../protocol/district/log/registers.ts';
 import { lookUp, withKey } from '../../collections/immutable-map.ts';
 import {
@@ -141,7 +140,7 @@ const reject = (problems: readonly string[]): ProposalResult => ({ problems, tra
 
 export const validateProposal = (replica: Replica, command: Command): ProposalResult => {
   const { log, commit, term } = replica;
-  const malformations = checkCommandFormat(command);
+  const malformations = checkCommandFormat(commandSchemas, command);
   if (malformations.length > 0) return reject(malformations);
   if (lastIndexOf(log) - commit >= UNCOMMITTED_MAX)
     return retryLater('too many commands are waiting to be committed');

@@ -9,6 +9,7 @@ import type {
 } from '../../../protocol/cluster/event.ts';
 import type { AppendRequest } from '../../../protocol/cluster/requests.ts';
 import type { Timing } from '../../../protocol/cluster/timing.ts';
+import { commandSchemas } from '../../../protocol/district/log/log-commands.ts';
 import { recordProposalTime, recordReceiptTimes } from '../../district/orders/call-entries.ts';
 import { initialState } from '../../district/replicated-state/apply-command.ts';
 import { handleFollowerHeartbeat, resendAfter, resendUncommitted, sendChunk } from './catch-up.ts';
@@ -179,7 +180,7 @@ const forwardRequest = (
 ): Step => {
   const { leader, id, commit } = replica;
   // The leader would drop a malformed message without a response.
-  const problems = checkCommandFormat(command);
+  const problems = checkCommandFormat(commandSchemas, command);
   if (problems.length > 0) {
     const refusal = { problems, transient: false };
     return { next: replica, emits: [{ type: 'replica.answered', owner, ticket, ...refusal }] };

@@ -4,9 +4,10 @@
  */
 
 import type { Emitted } from '../../../protocol/cluster/event.ts';
-import type { Command, State, Voter } from '../../../protocol/cluster/log-commands.ts';
-import type { Snapshot, StoredLog } from '../../../protocol/cluster/stored-log.ts';
+import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import type { Timing } from '../../../protocol/cluster/timing.ts';
+import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
+import type { Snapshot, StoredLog } from '../../../protocol/district/log/stored-log.ts';
 import {
   dropAppendTimes,
   findAppendTime,

@@ -1,7 +1,8 @@
 /** Evaluates the log in a store, of which a single node cannot know how much is committed. */
 
-import type { Entry, Voter } from '../../../protocol/cluster/log-commands.ts';
+import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import type { Write } from '../../../protocol/cluster/requests.ts';
+import type { Entry } from '../../../protocol/district/log/log-commands.ts';
 import { apply, initialState } from '../../district/replicated-state/apply-command.ts';
 import { LOG_END, logKey } from './log.ts';
 import type { Snapshot, StoredLog } from './replica-state.ts';

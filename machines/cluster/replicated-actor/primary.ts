@@ -18,7 +18,6 @@
  * that. A read instead takes the path of an event.
  */
 import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
-import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import {
   type Batch,
   EMPTY_LEDGER,
@@ -27,6 +26,7 @@ import {
   RECEIPTS_MAX,
 } from '../../../protocol/cluster/replicated-actor.ts';
 import { lan } from '../../../protocol/cluster/timing.ts';
+import type { Command } from '../../../protocol/district/log/log-commands.ts';
 
 /** An entry never displaces its own receipts, and they leave room for the state in a frame. */
 const ENTRY_BATCHES_MAX = RECEIPTS_MAX / 4;

@@ -1,11 +1,11 @@
 /** Raises the alarms about merges: one that is blocked, and values that an operator must decide on. */
 
-import type { State } from '../../../protocol/cluster/log-commands.ts';
-import { MERGE_SUBJECT } from '../../../protocol/cluster/merge-record.ts';
 import {
   ACCEPT_MERGE_COMMAND,
   HISTORY_COMMAND,
 } from '../../../protocol/district/alarms/alarm-advice.ts';
+import type { State } from '../../../protocol/district/log/log-commands.ts';
+import { MERGE_SUBJECT } from '../../../protocol/district/log/merge-record.ts';
 import { formatStoredText } from '../../../protocol/district/log/order-text.ts';
 import { suggestCommand } from '../../../protocol/suggested-command.ts';
 import { end, type NodeView, raise, type Watcher } from './watcher.ts';

@@ -10,9 +10,10 @@ import {
   describeLostSignals,
   hasFallbackCycle,
 } from '../../../protocol/cabinet/fallback-notice.ts';
-import { intersectionsOf, isRetired, isVacant } from '../../../protocol/cluster/roster.ts';
+import { isRetired, isVacant } from '../../../protocol/cluster/roster.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
+import { intersectionsOf } from '../../../protocol/district/log/roster.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import {
   end,

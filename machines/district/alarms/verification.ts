@@ -1,5 +1,5 @@
 /** Raises the alarms about commands that a cabinet's verifier refuses, or whose key is revoked. */
-import { formatLogCommand } from '../../../protocol/cluster/command-traits.ts';
+import { formatLogCommand } from '../../../protocol/district/log/command-traits.ts';
 import { formatOverride } from '../../../protocol/district/log/order-text.ts';
 import { end, type Findings, raise, type Watcher } from './watcher.ts';
 

@@ -9,7 +9,8 @@
 import type { AlarmKind, AlarmOwner, CauseOf, KindOwnedBy } from '../../../protocol/alarm-table.ts';
 import type { Alarm } from '../../../protocol/alarms.ts';
 import type { BusEvent, Only, Stamped } from '../../../protocol/cluster/event.ts';
-import type { Command, State, Voter } from '../../../protocol/cluster/log-commands.ts';
+import type { Voter } from '../../../protocol/cluster/log-commands.ts';
+import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import type { Order } from '../../../protocol/district/log/operator-orders.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { QuorumStatus } from '../../../protocol/quorum-status.ts';

@@ -1,10 +1,12 @@
 /** Adds a node to the roster, if its description agrees with that of the district. */
 
 import { formatProblemPath } from '../../../protocol/assert.ts';
-import { MEMBERS_MAX, type Member, type State } from '../../../protocol/cluster/log-commands.ts';
-import { byNode, descriptionOf, isRetired } from '../../../protocol/cluster/roster.ts';
+import { MEMBERS_MAX } from '../../../protocol/cluster/log-commands.ts';
+import { byNode, isRetired } from '../../../protocol/cluster/roster.ts';
 import { contractDifferences } from '../../../protocol/cluster/timing.ts';
 import { checkIntersection } from '../../../protocol/district/check-intersection.ts';
+import type { Member, State } from '../../../protocol/district/log/log-commands.ts';
+import { descriptionOf } from '../../../protocol/district/log/roster.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { CommandHandlers } from './command-handler.ts';
 import { digestDescription } from './file-values.ts';

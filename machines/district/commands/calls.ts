@@ -1,13 +1,13 @@
 /** Starts and ends preemptions. A priority call is validated like one, but leaves nothing in the state. */
 
-import type { Decoded } from '../../../protocol/cluster/decoded-command.ts';
+import { omit } from '../../../protocol/collections.ts';
+import type { Decoded } from '../../../protocol/district/log/decoded-command.ts';
 import {
   PREEMPTIONS_MAX,
   type Preemption,
   type State,
-} from '../../../protocol/cluster/log-commands.ts';
-import { descriptionOf } from '../../../protocol/cluster/roster.ts';
-import { omit } from '../../../protocol/collections.ts';
+} from '../../../protocol/district/log/log-commands.ts';
+import { descriptionOf } from '../../../protocol/district/log/roster.ts';
 import type { RegisterDefinition } from '../registers/register-definition.ts';
 import { type CommandHandlers, validateIntersection } from './command-handler.ts';
 

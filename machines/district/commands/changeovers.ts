@@ -3,9 +3,9 @@
  * `intersection-change.ts` has the safety argument.
  */
 
-import type { State } from '../../../protocol/cluster/log-commands.ts';
-import { descriptionOf } from '../../../protocol/cluster/roster.ts';
 import type { Changeover } from '../../../protocol/district/log/intersection-change.ts';
+import type { State } from '../../../protocol/district/log/log-commands.ts';
+import { descriptionOf } from '../../../protocol/district/log/roster.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { CommandHandlers } from './command-handler.ts';
 

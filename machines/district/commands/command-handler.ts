@@ -1,7 +1,7 @@
 /** What a module in this folder states about each of its commands. */
-import type { Decoded, DecodedKind } from '../../../protocol/cluster/decoded-command.ts';
-import type { State } from '../../../protocol/cluster/log-commands.ts';
-import { descriptionOf, intersectionsOf } from '../../../protocol/cluster/roster.ts';
+import type { Decoded, DecodedKind } from '../../../protocol/district/log/decoded-command.ts';
+import type { State } from '../../../protocol/district/log/log-commands.ts';
+import { descriptionOf, intersectionsOf } from '../../../protocol/district/log/roster.ts';
 import type { KnownTarget } from '../registers/register-values.ts';
 
 /** The states before and after a valid command. */

@@ -4,8 +4,6 @@
  */
 
 import { formatProblemPath } from '../../../protocol/assert.ts';
-import type { Decoded } from '../../../protocol/cluster/decoded-command.ts';
-import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { findUnreadyMembers } from '../../../protocol/cluster/roster.ts';
 import {
   type ContractState,
@@ -17,6 +15,8 @@ import {
   validateActiveContract,
 } from '../../../protocol/cluster/timing-change.ts';
 import { digestOf } from '../../../protocol/digest.ts';
+import type { Decoded } from '../../../protocol/district/log/decoded-command.ts';
+import type { State } from '../../../protocol/district/log/log-commands.ts';
 import type { RegisterDefinition } from '../registers/register-definition.ts';
 import type { CommandHandlers } from './command-handler.ts';
 

@@ -1,8 +1,9 @@
 /** Derives values for the descriptions that came from files, which no command has set. */
-import type { State } from '../../../protocol/cluster/log-commands.ts';
+
 import { VACANT } from '../../../protocol/cluster/roster.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { State } from '../../../protocol/district/log/log-commands.ts';
 import type { Position } from '../../../protocol/district/log/registers.ts';
 import { memoise } from '../../../protocol/memoise.ts';
 import {

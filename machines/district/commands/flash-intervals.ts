@@ -17,11 +17,11 @@
  * node would continue to show its greens.
  */
 
-import type { Decoded } from '../../../protocol/cluster/decoded-command.ts';
-import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
-import { descriptionOf } from '../../../protocol/cluster/roster.ts';
+import type { Decoded } from '../../../protocol/district/log/decoded-command.ts';
+import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import { type Order, orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
 import type { Interval } from '../../../protocol/district/log/right-of-way.ts';
+import { descriptionOf } from '../../../protocol/district/log/roster.ts';
 import { isShared, nodesOf } from '../../../protocol/district/queries.ts';
 import { validateNoChangeover } from './changeovers.ts';
 import type { CommandHandlers } from './command-handler.ts';

@@ -1,6 +1,6 @@
 /** Lists the handler of every command. `merge/outcome/` applies `merge.record`, which needs them all. */
 
-import type { Decoded, DecodedKind } from '../../../protocol/cluster/decoded-command.ts';
+import type { Decoded, DecodedKind } from '../../../protocol/district/log/decoded-command.ts';
 import { admissionHandlers } from './admission.ts';
 import { callHandlers } from './calls.ts';
 import { changeoverHandlers } from './changeovers.ts';

@@ -28,16 +28,17 @@
  */
 
 import { formatProblemPath } from '../../../protocol/assert.ts';
-import type { Decoded } from '../../../protocol/cluster/decoded-command.ts';
-import type { State } from '../../../protocol/cluster/log-commands.ts';
-import { byNode, descriptionOf, VACANT } from '../../../protocol/cluster/roster.ts';
+import { byNode, VACANT } from '../../../protocol/cluster/roster.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import { createFlashOrderCommand } from '../../../protocol/district/alarms/alarm-advice.ts';
 import { hasSameNodes, hasSameWiring } from '../../../protocol/district/change/wiring.ts';
 import { checkIntersection, checkPlan } from '../../../protocol/district/check-intersection.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { Decoded } from '../../../protocol/district/log/decoded-command.ts';
 import type { Changeover } from '../../../protocol/district/log/intersection-change.ts';
+import type { State } from '../../../protocol/district/log/log-commands.ts';
 import { formatOverride } from '../../../protocol/district/log/order-text.ts';
+import { descriptionOf } from '../../../protocol/district/log/roster.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import { greenGroupsOf, isShared, nodesOf } from '../../../protocol/district/queries.ts';
 import { suggestCommand } from '../../../protocol/suggested-command.ts';

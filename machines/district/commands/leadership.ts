@@ -3,8 +3,9 @@
  * the registers is in `replicated-state/register-upgrade.ts`.
  */
 
-import { type State, VOTERS_MAX, type Voter } from '../../../protocol/cluster/log-commands.ts';
+import { VOTERS_MAX, type Voter } from '../../../protocol/cluster/log-commands.ts';
 import { byNode } from '../../../protocol/cluster/roster.ts';
+import type { State } from '../../../protocol/district/log/log-commands.ts';
 import type { CommandHandlers } from './command-handler.ts';
 
 const validateVoterChange = ({ voters, members }: State, next: readonly Voter[]): string[] => {

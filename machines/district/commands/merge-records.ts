@@ -1,17 +1,17 @@
-/** Applies and queries merge records (`protocol/cluster/merge-record.ts`). */
+/** Applies and queries merge records (`protocol/district/log/merge-record.ts`). */
 
 import { HISTORY_MAX } from '../../../protocol/cluster/audit.ts';
-import { MEMBERS_MAX, type State } from '../../../protocol/cluster/log-commands.ts';
+import { CLUSTERS_MAX, MEMBERS_MAX } from '../../../protocol/cluster/log-commands.ts';
+import { digestOf } from '../../../protocol/digest.ts';
+import type { Intersection } from '../../../protocol/district/district.ts';
+import type { State } from '../../../protocol/district/log/log-commands.ts';
 import {
-  CLUSTERS_MAX,
   type Dispute,
   MERGE_SUBJECT,
   type MergeRecord,
   type Merges,
   type Receipt,
-} from '../../../protocol/cluster/merge-record.ts';
-import { digestOf } from '../../../protocol/digest.ts';
-import type { Intersection } from '../../../protocol/district/district.ts';
+} from '../../../protocol/district/log/merge-record.ts';
 import { ACKNOWLEDGEMENT_ID, MERGE_STEP_ID } from '../../../protocol/district/log/preempt-clear.ts';
 import type { CommandHandlers } from './command-handler.ts';
 

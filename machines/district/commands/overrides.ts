@@ -5,11 +5,11 @@
  */
 
 import { readAudit } from '../../../protocol/cluster/audit.ts';
-import { type Command, MEMBERS_MAX, type State } from '../../../protocol/cluster/log-commands.ts';
-import { descriptionOf } from '../../../protocol/cluster/roster.ts';
+import { MEMBERS_MAX } from '../../../protocol/cluster/log-commands.ts';
 import { omit } from '../../../protocol/collections.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import {
   ORDERS_MAX,
   type Order,
@@ -19,6 +19,7 @@ import {
   targetsOf,
 } from '../../../protocol/district/log/operator-orders.ts';
 import { formatTargets } from '../../../protocol/district/log/order-text.ts';
+import { descriptionOf } from '../../../protocol/district/log/roster.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { Register } from '../registers/register-definition.ts';
 import {

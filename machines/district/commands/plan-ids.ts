@@ -1,7 +1,7 @@
 /** Tells from its id whether a leader, an operator or a control centre selected a plan. */
 
-import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { planOf } from '../../../protocol/district/log/free-plans.ts';
+import type { State } from '../../../protocol/district/log/log-commands.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 
 /** Matches the suffix that a leader appends to its plan ids: its term and a sequence number. */

@@ -1,5 +1,5 @@
 /** The sources from which a node selects plans. */
-import type { State } from '../../../protocol/cluster/log-commands.ts';
+import type { State } from '../../../protocol/district/log/log-commands.ts';
 import type { ConfiguredPlan } from '../../../protocol/district/plan.ts';
 
 /** What a node knows about plans from its district file and from the log. */

@@ -1,11 +1,11 @@
 /** Adopts a plan. Only a plan that an operator has selected survives a merge. */
 
 import { formatProblemPath } from '../../../protocol/assert.ts';
-import { isCommonFeature } from '../../../protocol/cluster/features.ts';
-import type { State } from '../../../protocol/cluster/log-commands.ts';
-import { descriptionOf, intersectionsOf } from '../../../protocol/cluster/roster.ts';
 import { checkPlan } from '../../../protocol/district/check-intersection.ts';
+import { isCommonFeature } from '../../../protocol/district/log/features.ts';
 import { planOf, withPlan } from '../../../protocol/district/log/free-plans.ts';
+import type { State } from '../../../protocol/district/log/log-commands.ts';
+import { descriptionOf, intersectionsOf } from '../../../protocol/district/log/roster.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import type { Outcome, RegisterDefinition } from '../registers/register-definition.ts';
 import type { CommandHandlers } from './command-handler.ts';

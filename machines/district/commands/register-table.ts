@@ -3,7 +3,7 @@
  * combine several values, and `roster.retire` writes them itself, so they are not among them.
  */
 
-import type { RegisterKind } from '../../../protocol/cluster/log-commands.ts';
+import type { RegisterKind } from '../../../protocol/district/log/log-commands.ts';
 import type { RegisterDefinition } from '../registers/register-definition.ts';
 import { preemptionRegister } from './calls.ts';
 import { timingRegister } from './contract.ts';

@@ -41,11 +41,11 @@
  * - Recording early releases on the leaseholder's disk. The disk may be lost, and the record would
  *   not account for messages that are still in flight.
  */
-import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
-import { descriptionOf } from '../../../protocol/cluster/roster.ts';
+
 import { maxDriftMs, type Timing } from '../../../protocol/cluster/timing.ts';
 import { conflictsOf } from '../../../protocol/district/check-intersection.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import { orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
 import type {
   Grant,
@@ -54,6 +54,7 @@ import type {
   RightOfWay,
   Timescale,
 } from '../../../protocol/district/log/right-of-way.ts';
+import { descriptionOf } from '../../../protocol/district/log/roster.ts';
 import { isShared, nodesOf } from '../../../protocol/district/queries.ts';
 import { memoise } from '../../../protocol/memoise.ts';
 import { validateNoChangeover } from './changeovers.ts';

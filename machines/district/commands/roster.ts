@@ -10,22 +10,17 @@
  * same id joins again with an empty store. Right-of-way leases are irrevocable, and stay.
  */
 
-import {
-  MEMBERS_MAX,
-  type Member,
-  type Retirement,
-  type State,
-  type Voter,
-} from '../../../protocol/cluster/log-commands.ts';
+import { MEMBERS_MAX, type Voter } from '../../../protocol/cluster/log-commands.ts';
 import {
   byNode,
   isRetired,
   isSameVoter,
   isVacant,
-  listRetiring,
   VACANT,
 } from '../../../protocol/cluster/roster.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { Member, Retirement, State } from '../../../protocol/district/log/log-commands.ts';
+import { listRetiring } from '../../../protocol/district/log/roster.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { Register } from '../registers/register-definition.ts';
 import {

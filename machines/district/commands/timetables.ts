@@ -1,6 +1,6 @@
 /** Sets or removes the operator's timetable, which overrides the schedule in the district file. */
 
-import type { State } from '../../../protocol/cluster/log-commands.ts';
+import type { State } from '../../../protocol/district/log/log-commands.ts';
 import type { RegisterDefinition } from '../registers/register-definition.ts';
 import type { CommandHandlers } from './command-handler.ts';
 

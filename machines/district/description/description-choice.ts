@@ -12,11 +12,13 @@
  * may already have been rewired. At a shared intersection, all cabinets must run one description.
  */
 
-import type { CommandRecord, State, Voter } from '../../../protocol/cluster/log-commands.ts';
-import { descriptionOf, isRetired, isSameVoter } from '../../../protocol/cluster/roster.ts';
+import type { Voter } from '../../../protocol/cluster/log-commands.ts';
+import { isRetired, isSameVoter } from '../../../protocol/cluster/roster.ts';
 import { listDifferences } from '../../../protocol/district/change/differences.ts';
 import { hasSameNodes, hasSameWiring } from '../../../protocol/district/change/wiring.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { CommandRecord, State } from '../../../protocol/district/log/log-commands.ts';
+import { descriptionOf } from '../../../protocol/district/log/roster.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
 import type { StoredLog } from '../../cluster/consensus/replica-state.ts';
 import { findChangeover } from '../commands/changeovers.ts';

@@ -3,10 +3,11 @@
  * functions for `description.ts`.
  */
 
-import type { State, Voter } from '../../../protocol/cluster/log-commands.ts';
+import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import { listDifferences } from '../../../protocol/district/change/differences.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { State } from '../../../protocol/district/log/log-commands.ts';
 import { isShared, nodesOf } from '../../../protocol/district/queries.ts';
 import { suggestCommand } from '../../../protocol/suggested-command.ts';
 import { isSuperseded } from '../replicated-state/log-replay.ts';

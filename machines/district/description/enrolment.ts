@@ -16,14 +16,15 @@
  */
 
 import { and, assertEvent, assign, emit, not, setup } from 'xstate';
-import { decodeCommand } from '../../../protocol/cluster/decoded-command.ts';
 import type { Emitted, FactOf } from '../../../protocol/cluster/event.ts';
-import type { Command, Member, State } from '../../../protocol/cluster/log-commands.ts';
 import { ROSTER_DIFFERS } from '../../../protocol/cluster/refusal-codes.ts';
-import { descriptionOf, isRetired } from '../../../protocol/cluster/roster.ts';
+import { isRetired } from '../../../protocol/cluster/roster.ts';
 import type { Timing } from '../../../protocol/cluster/timing.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Intersection, Link } from '../../../protocol/district/district.ts';
+import { decodeCommand } from '../../../protocol/district/log/decoded-command.ts';
+import type { Command, Member, State } from '../../../protocol/district/log/log-commands.ts';
+import { descriptionOf } from '../../../protocol/district/log/roster.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import { type StatusInput, type StoreStatus, withholdsFile } from './startup-status.ts';
 
@@ -35,7 +36,7 @@ export interface EnrolmentInput extends StatusInput {
   readonly links: readonly Link[];
   /** True if the node is an observer, which never requests membership. */
   readonly isObserver?: boolean;
-  /** The features that the node and its cabinet support (`protocol/cluster/features.ts`). */
+  /** The features that the node and its cabinet support (`protocol/district/log/features.ts`). */
   readonly features?: readonly string[];
   /** The last log entry that may be this node's registration and is not applied yet, or 0. */
   readonly pendingIndex?: number;

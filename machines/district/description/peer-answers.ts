@@ -4,10 +4,10 @@
  * decided here: the overrides of all of them apply, and one other description stops the greens.
  */
 import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
-import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { VIEW_MAX } from '../../../protocol/cluster/membership-messages.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { State } from '../../../protocol/district/log/log-commands.ts';
 import type { Order } from '../../../protocol/district/log/operator-orders.ts';
 
 export interface LogPosition {

@@ -1,9 +1,10 @@
 /** What a cabinet follows when its node moves, and keeps until the new cluster's log arrives. */
-import { FOLLOWED_MAX } from '../../../protocol/cluster/merge-record.ts';
-import { descriptionOf } from '../../../protocol/cluster/roster.ts';
-import type { StoredLog } from '../../../protocol/cluster/stored-log.ts';
+
 import type { Intersection } from '../../../protocol/district/district.ts';
+import { FOLLOWED_MAX } from '../../../protocol/district/log/merge-record.ts';
 import type { Order } from '../../../protocol/district/log/operator-orders.ts';
+import { descriptionOf } from '../../../protocol/district/log/roster.ts';
+import type { StoredLog } from '../../../protocol/district/log/stored-log.ts';
 import { digestDescription } from '../commands/file-values.ts';
 import { keptDescriptionOf } from '../commands/merge-records.ts';
 import { setsAnyOf, stopsSignals, withSuspended } from '../commands/overrides.ts';

@@ -2,9 +2,10 @@
 
 import { compareGenerations, ranksAbove } from '../../../protocol/cluster/cluster-name.ts';
 import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
-import type { Command, CommandRecord, State } from '../../../protocol/cluster/log-commands.ts';
-import type { Merges } from '../../../protocol/cluster/merge-record.ts';
-import { intersectionsOf, isRetired } from '../../../protocol/cluster/roster.ts';
+import { isRetired } from '../../../protocol/cluster/roster.ts';
+import type { Command, CommandRecord, State } from '../../../protocol/district/log/log-commands.ts';
+import type { Merges } from '../../../protocol/district/log/merge-record.ts';
+import { intersectionsOf } from '../../../protocol/district/log/roster.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import { digestDescription } from '../commands/file-values.ts';
 import { stopsSignals } from '../commands/overrides.ts';

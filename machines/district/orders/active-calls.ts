@@ -16,9 +16,9 @@
  */
 
 import type { FactOf } from '../../../protocol/cluster/event.ts';
-import type { Command, Preemption } from '../../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { isNetworkCall } from '../../../protocol/district/log/calls.ts';
+import type { Command, Preemption } from '../../../protocol/district/log/log-commands.ts';
 
 const DEFAULT_RANKS = { local: 10, remote: 20 } as const;
 /** Rank of calls that are not preemptions. Every rank in a district file takes precedence. */

@@ -4,8 +4,8 @@
  */
 
 import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
-import type { Command, Entry } from '../../../protocol/cluster/log-commands.ts';
 import { isNetworkCall } from '../../../protocol/district/log/calls.ts';
+import type { Command, Entry } from '../../../protocol/district/log/log-commands.ts';
 import type { LogPosition } from '../replicated-state/log-replay.ts';
 
 /** The entries after index `offset`. */

@@ -3,7 +3,7 @@
  * their age. Pure helper functions for `calls.ts`, which gives the reasons.
  */
 import type { Emitted } from '../../../protocol/cluster/event.ts';
-import type { State } from '../../../protocol/cluster/log-commands.ts';
+import type { State } from '../../../protocol/district/log/log-commands.ts';
 import { ANSWER_TIMEOUT_MS } from './call-starts.ts';
 import { computeRemovalAt, GRACE_STEP_MS } from './countdowns.ts';
 import { type CountedCall, computeLifetimeMs, findPeriod, isPreemption } from './counted-calls.ts';

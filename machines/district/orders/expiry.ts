@@ -2,7 +2,7 @@
  * Decides which operator overrides are in effect at an intersection, and which expired overrides a
  * node removes from the replicated state. Pure helper functions for `orders.ts`.
  */
-import type { Command } from '../../../protocol/cluster/log-commands.ts';
+import type { Command } from '../../../protocol/district/log/log-commands.ts';
 import type { Order } from '../../../protocol/district/log/operator-orders.ts';
 import { withSuspended } from '../commands/overrides.ts';
 import {

@@ -8,10 +8,10 @@
  * nothing in force, so it needs no verification.
  */
 import type { FactOf } from '../../../protocol/cluster/event.ts';
-import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
-import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
 import { digestOf } from '../../../protocol/digest.ts';
+import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import type { Order } from '../../../protocol/district/log/operator-orders.ts';
+import { intersectionsOf } from '../../../protocol/district/log/roster.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import { identifyOrder, replaces } from '../commands/overrides.ts';
 

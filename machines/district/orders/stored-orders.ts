@@ -10,9 +10,9 @@
  * that a repair has added. They apply instead, until the log reaches their position.
  */
 
-import type { StoredLog } from '../../../protocol/cluster/stored-log.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { Order } from '../../../protocol/district/log/operator-orders.ts';
+import type { StoredLog } from '../../../protocol/district/log/stored-log.ts';
 import { apply, initialState } from '../replicated-state/apply-command.ts';
 import { findStoredEnd } from '../replicated-state/log-replay.ts';
 

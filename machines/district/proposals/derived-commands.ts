@@ -5,8 +5,9 @@
  * Only the leader compares, before it appends. Applying and merging ignore `basedOn`, so a stored
  * log keeps its effect. The reducer only copies it into an override.
  */
-import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
+
 import { digestOf } from '../../../protocol/digest.ts';
+import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import { formatTargets } from '../../../protocol/district/log/order-text.ts';
 import {
   type GiveOrderCommand,

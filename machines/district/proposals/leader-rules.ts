@@ -3,21 +3,20 @@
  * refuses, what it appends by itself, and what it tells a follower that catches up.
  */
 
-import { decodeCommand } from '../../../protocol/cluster/decoded-command.ts';
+import { NODE_OUTDATED, ROSTER_DIFFERS } from '../../../protocol/cluster/refusal-codes.ts';
+import {
+  findMissingFeatures,
+  isOutdatedNode,
+} from '../../../protocol/cluster/required-features.ts';
+import { canonicalJson } from '../../../protocol/digest.ts';
+import { decodeCommand } from '../../../protocol/district/log/decoded-command.ts';
 import {
   findFeaturesInUse,
-  findMissingFeatures,
   findUnableMembers,
   findUnsupported,
-} from '../../../protocol/cluster/features.ts';
-import type { Command, Entry, State } from '../../../protocol/cluster/log-commands.ts';
-import {
-  NODE_OUTDATED,
-  ORDERS_CHANGED,
-  ROSTER_DIFFERS,
-} from '../../../protocol/cluster/refusal-codes.ts';
-import { isOutdatedNode } from '../../../protocol/cluster/required-features.ts';
-import { canonicalJson } from '../../../protocol/digest.ts';
+} from '../../../protocol/district/log/features.ts';
+import type { Command, Entry, State } from '../../../protocol/district/log/log-commands.ts';
+import { ORDERS_CHANGED } from '../../../protocol/district/log/operator-orders.ts';
 import type { Origin } from '../../../protocol/district/log/registers.ts';
 import { findUnknownPlans } from '../../../protocol/district/plan-timetable.ts';
 import { findRosterDifferences } from '../commands/admission.ts';

@@ -1,6 +1,7 @@
 /** What a module in `commands/` states about a kind of register that its commands write. */
-import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
+
 import type { Timing } from '../../../protocol/cluster/timing.ts';
+import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import type { Target } from '../../../protocol/district/log/registers.ts';
 import type { KnownTarget, Value } from './register-values.ts';
 

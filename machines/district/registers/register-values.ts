@@ -11,13 +11,13 @@
  * nodes arrive, nor on how a state transfer is divided.
  */
 
-import { decodeCommand } from '../../../protocol/cluster/decoded-command.ts';
+import { decodeCommand } from '../../../protocol/district/log/decoded-command.ts';
 import {
   type Command,
   type CommandRecord,
   REGISTER_KINDS,
   type RegisterKind,
-} from '../../../protocol/cluster/log-commands.ts';
+} from '../../../protocol/district/log/log-commands.ts';
 import type { Position, Target, Write } from '../../../protocol/district/log/registers.ts';
 
 export interface Value extends Write {

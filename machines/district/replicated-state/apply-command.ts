@@ -4,9 +4,13 @@
  * any node.
  */
 
-import { type DecodedCommand, decodeCommand } from '../../../protocol/cluster/decoded-command.ts';
 import type { Emitted, InboundMessage } from '../../../protocol/cluster/event.ts';
-import type { Command, State, Voter } from '../../../protocol/cluster/log-commands.ts';
+import type { Voter } from '../../../protocol/cluster/log-commands.ts';
+import {
+  type DecodedCommand,
+  decodeCommand,
+} from '../../../protocol/district/log/decoded-command.ts';
+import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import { createLruCache } from '../../collections/lru-cache.ts';
 import { handlerOf } from '../commands/handler-table.ts';
 import { mergeIntoState } from '../merge/outcome/merged-state.ts';

@@ -3,8 +3,8 @@
  * survive log compaction. No decision depends on the history.
  */
 import { HISTORY_MAX, readAudit } from '../../../protocol/cluster/audit.ts';
-import { formatStoredCommand } from '../../../protocol/cluster/command-traits.ts';
-import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
+import { formatStoredCommand } from '../../../protocol/district/log/command-traits.ts';
+import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 
 /** Maximum length of the description of a command. */
 const TEXT_CHARS_MAX = 300;

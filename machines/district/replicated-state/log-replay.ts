@@ -8,8 +8,8 @@
  */
 
 import type { FactOf } from '../../../protocol/cluster/event.ts';
-import type { StoredLog } from '../../../protocol/cluster/stored-log.ts';
 import { planOf } from '../../../protocol/district/log/free-plans.ts';
+import type { StoredLog } from '../../../protocol/district/log/stored-log.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 
 export interface LogPosition {

@@ -7,17 +7,17 @@
  * admitted a node without the feature.
  */
 
-import { isCommonFeature } from '../../../protocol/cluster/features.ts';
-import {
-  type Command,
-  type RegisterKind,
-  type Registers,
-  requestIdOf,
-  type State,
-} from '../../../protocol/cluster/log-commands.ts';
+import { requestIdOf } from '../../../protocol/cluster/log-commands.ts';
 import { VACANT } from '../../../protocol/cluster/roster.ts';
 import { digestOf } from '../../../protocol/digest.ts';
+import { isCommonFeature } from '../../../protocol/district/log/features.ts';
 import { createAdoptCommand } from '../../../protocol/district/log/free-plans.ts';
+import type {
+  Command,
+  RegisterKind,
+  Registers,
+  State,
+} from '../../../protocol/district/log/log-commands.ts';
 import type { Order } from '../../../protocol/district/log/operator-orders.ts';
 import type {
   Origin,

@@ -3,16 +3,16 @@
  * before it in that log, so its version follows from the state, whichever client submitted it.
  */
 
-import type { DecodedCommand } from '../../../protocol/cluster/decoded-command.ts';
+import { requestIdOf } from '../../../protocol/cluster/log-commands.ts';
+import { omit } from '../../../protocol/collections.ts';
+import type { DecodedCommand } from '../../../protocol/district/log/decoded-command.ts';
 import {
   type Command,
   PREEMPTIONS_MAX,
   type Registers,
-  requestIdOf,
   type State,
-} from '../../../protocol/cluster/log-commands.ts';
-import { MERGE_SUBJECT } from '../../../protocol/cluster/merge-record.ts';
-import { omit } from '../../../protocol/collections.ts';
+} from '../../../protocol/district/log/log-commands.ts';
+import { MERGE_SUBJECT } from '../../../protocol/district/log/merge-record.ts';
 import type { StateChange } from '../commands/command-handler.ts';
 import { handlerOf } from '../commands/handler-table.ts';
 import { isEndedBy, setsAnyOf } from '../commands/overrides.ts';

@@ -26,7 +26,6 @@
  */
 import { assertEvent, assign, emit, enqueueActions, not, setup } from 'xstate';
 import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
-import type { State } from '../../../protocol/cluster/log-commands.ts';
 import {
   CLOCK_TOLERANCE_MS,
   DAY_MS,
@@ -35,6 +34,7 @@ import {
 } from '../../../protocol/cluster/time-base.ts';
 import type { Timing } from '../../../protocol/cluster/timing.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
+import type { State } from '../../../protocol/district/log/log-commands.ts';
 import { lookUp, withKey, withoutKey } from '../../collections/immutable-map.ts';
 import { hasCorridorPlan } from '../commands/plan-ids.ts';
 import { applyEventToState } from '../replicated-state/apply-command.ts';

@@ -6,12 +6,12 @@
  * timing, and an alarm names it. A plan is skipped as a whole only if it times no intersection.
  */
 
-import type { State } from '../../../protocol/cluster/log-commands.ts';
-import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
 import type { Days } from '../../../protocol/district/calendar.ts';
 import { checkPlan } from '../../../protocol/district/check-intersection.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { planOf } from '../../../protocol/district/log/free-plans.ts';
+import type { State } from '../../../protocol/district/log/log-commands.ts';
+import { intersectionsOf } from '../../../protocol/district/log/roster.ts';
 import type { IntersectionPlan, Plan } from '../../../protocol/district/plan.ts';
 import { findScheduledPlan } from '../../../protocol/district/schedule.ts';
 import { isSelectionOf } from '../../district/commands/plan-ids.ts';

@@ -14,9 +14,9 @@
  */
 
 import { mod, sumOf } from '../../../protocol/arithmetic.ts';
-import type { State } from '../../../protocol/cluster/log-commands.ts';
-import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
 import type { Group, Intersection, Link } from '../../../protocol/district/district.ts';
+import type { State } from '../../../protocol/district/log/log-commands.ts';
+import { intersectionsOf } from '../../../protocol/district/log/roster.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import { streetOf } from '../../../protocol/district/queries.ts';
 import type { Flows, LaneGroup } from '../intersection-model/lane-groups.ts';

@@ -10,10 +10,10 @@
  * cycle.
  */
 
-import type { State } from '../../../protocol/cluster/log-commands.ts';
-import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
 import { checkPlan } from '../../../protocol/district/check-intersection.ts';
 import type { Intersection, Stage } from '../../../protocol/district/district.ts';
+import type { State } from '../../../protocol/district/log/log-commands.ts';
+import { intersectionsOf } from '../../../protocol/district/log/roster.ts';
 import { isStageTrap, listPermittedTurns } from '../../../protocol/district/permitted-turns.ts';
 import type { IntersectionPlan, Plan } from '../../../protocol/district/plan.ts';
 import { resolvePlanStages } from '../../../protocol/district/plan-windows.ts';

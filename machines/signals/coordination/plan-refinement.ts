@@ -12,8 +12,8 @@
  * and new offsets everywhere cost minutes of transition.
  */
 import { mod } from '../../../protocol/arithmetic.ts';
-import type { State } from '../../../protocol/cluster/log-commands.ts';
-import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
+import type { State } from '../../../protocol/district/log/log-commands.ts';
+import { intersectionsOf } from '../../../protocol/district/log/roster.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import { DEFAULT_MAX_WAIT_S } from '../../../protocol/district/signal-rules.ts';
 import type { Flows } from '../intersection-model/lane-groups.ts';

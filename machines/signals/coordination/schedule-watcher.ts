@@ -5,8 +5,8 @@
 
 import type { CauseOf } from '../../../protocol/alarm-table.ts';
 import { ALARMS_MAX } from '../../../protocol/alarms.ts';
-import type { Command } from '../../../protocol/cluster/log-commands.ts';
-import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
+import type { Command } from '../../../protocol/district/log/log-commands.ts';
+import { intersectionsOf } from '../../../protocol/district/log/roster.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import { findUnknownPlans } from '../../../protocol/district/plan-timetable.ts';
 import { followsPlan, isShared } from '../../../protocol/district/queries.ts';

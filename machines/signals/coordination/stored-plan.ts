@@ -8,11 +8,11 @@
  * on the plan, and the committed plan replaces the recovered one as soon as it is known.
  */
 
-import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
-import type { StoredLog } from '../../../protocol/cluster/stored-log.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { planOf } from '../../../protocol/district/log/free-plans.ts';
+import { intersectionsOf } from '../../../protocol/district/log/roster.ts';
+import type { StoredLog } from '../../../protocol/district/log/stored-log.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import { apply, initialState } from '../../district/replicated-state/apply-command.ts';
 

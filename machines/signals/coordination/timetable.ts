@@ -13,11 +13,11 @@
 
 import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import type { Emitted, FactOf } from '../../../protocol/cluster/event.ts';
-import type { State } from '../../../protocol/cluster/log-commands.ts';
-import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { planOf } from '../../../protocol/district/log/free-plans.ts';
+import type { State } from '../../../protocol/district/log/log-commands.ts';
+import { intersectionsOf } from '../../../protocol/district/log/roster.ts';
 import type { ConfiguredPlan, Plan } from '../../../protocol/district/plan.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
 import { resolveSchedule } from '../../../protocol/district/schedule.ts';

@@ -5,10 +5,10 @@
  * `next-grant.ts`, which decides which leases to grant.
  */
 
-import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import type { Timing } from '../../../protocol/cluster/timing.ts';
 import type { Group, Intersection, Stage } from '../../../protocol/district/district.ts';
 import { computeExitAmberMs, exitRedMsOf } from '../../../protocol/district/flash-displays.ts';
+import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import type {
   Grant,
   Interval,

@@ -4,8 +4,9 @@
  * enough ahead to cover a leader failure, so the override survives a leader change. If a node is
  * partitioned, all nodes of the intersection flash red once the scheduled interval has ended.
  */
-import type { Command } from '../../../protocol/cluster/log-commands.ts';
+
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { Command } from '../../../protocol/district/log/log-commands.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import {
   computeGreensClearTimeMs,

@@ -8,8 +8,8 @@
  * preemption's green is delayed until they expire.
  */
 import type { FactOf } from '../../../protocol/cluster/event.ts';
-import type { Preemption, State } from '../../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { Preemption, State } from '../../../protocol/district/log/log-commands.ts';
 import type { Interval } from '../../../protocol/district/log/right-of-way.ts';
 import { lookUp } from '../../collections/immutable-map.ts';
 import {

@@ -7,11 +7,11 @@
  * the next leader has them. Cabinet demand is sent only to the leader, which ignores stale reports.
  */
 
-import { decodeCommand } from '../../../protocol/cluster/decoded-command.ts';
 import type { FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
-import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import type { Timing } from '../../../protocol/cluster/timing.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import { decodeCommand } from '../../../protocol/district/log/decoded-command.ts';
+import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import { greenGroupsOf } from '../../../protocol/district/queries.ts';
 import { lookUp, sortedKeys, withoutKey } from '../../collections/immutable-map.ts';
 import { rightOf } from '../../district/commands/right-of-way.ts';

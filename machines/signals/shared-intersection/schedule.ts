@@ -23,10 +23,10 @@
 
 import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
-import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
-import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
 import { maxDriftMs, type Timing } from '../../../protocol/cluster/timing.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
+import { intersectionsOf } from '../../../protocol/district/log/roster.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
 import { lookUp, withoutKey } from '../../collections/immutable-map.ts';
 import { findChangeover } from '../../district/commands/changeovers.ts';

@@ -5,13 +5,13 @@
  */
 import type { AlarmKind } from '../../alarm-table.ts';
 import type { Alarm } from '../../alarms.ts';
-import { MERGE_SUBJECT } from '../../cluster/merge-record.ts';
 import {
   completeCommands,
   type Invocation,
   type SuggestedCommand,
   suggestCommand,
 } from '../../suggested-command.ts';
+import { MERGE_SUBJECT } from '../log/merge-record.ts';
 import { createAcceptLossCommand } from '../status/startup-status.ts';
 
 export const HISTORY_COMMAND: SuggestedCommand = { name: 'history' };

@@ -1,7 +1,7 @@
 /** The messages by which a node that lacks the log compares its file with the district. */
 
 import { digest, entityId } from '../../cluster/event-fields.ts';
-import { commandRecordSchema, nameSchema } from '../../cluster/log-commands.ts';
+import { nameSchema } from '../../cluster/log-commands.ts';
 import {
   district,
   lastIndex,
@@ -11,6 +11,7 @@ import {
   required,
 } from '../../cluster/message-definition.ts';
 import { Type } from '../../schema.ts';
+import { commandRecordSchema } from '../log/log-commands.ts';
 import { ORDERS_MAX, orderSchema } from '../log/operator-orders.ts';
 
 export const startupMessages = {

@@ -1,15 +1,11 @@
 /** The preemption and transit priority calls that nodes report to operators (`node.alarms`). */
 
-import { decodeCommand } from '../../cluster/decoded-command.ts';
 import { entityId } from '../../cluster/event-fields.ts';
-import {
-  type Command,
-  nameSchema,
-  PREEMPTIONS_MAX,
-  type State,
-} from '../../cluster/log-commands.ts';
+import { nameSchema } from '../../cluster/log-commands.ts';
 import { type Static, Type } from '../../schema.ts';
 import { formatTimeSpan } from '../../time-span.ts';
+import { decodeCommand } from './decoded-command.ts';
+import { type Command, PREEMPTIONS_MAX, type State } from './log-commands.ts';
 
 /** Maximum number of transit priority calls that a node counts down. The oldest is dropped. */
 export const PRIORITY_CALLS_MAX = 64;

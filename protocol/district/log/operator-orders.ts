@@ -170,3 +170,6 @@ export const orderedLamps = (
   const ordered = orders.find(({ order }) => order === 'flash' || order === 'dark');
   return ordered && (ordered.order === 'flash' ? 'amber' : 'dark');
 };
+
+/** Refusal code: the overrides that a conditional order displaces have changed, so it is sent again. */
+export const ORDERS_CHANGED = 'ordersChanged';

@@ -6,10 +6,10 @@
  * - `merge.step` records a step of a merge in a cluster without registers. Only stored logs
  *   contain it.
  *
- * `../../cluster/decoded-command.ts` tells them apart.
+ * `./decoded-command.ts` tells them apart.
  */
 import type { Audit } from '../../cluster/audit.ts';
-import type { Command } from '../../cluster/log-commands.ts';
+import type { Command } from './log-commands.ts';
 
 export const ACKNOWLEDGEMENT_ID = '(acknowledgement)';
 export const MERGE_STEP_ID = '(merge)';

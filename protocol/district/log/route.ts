@@ -3,10 +3,10 @@
  * vehicle arrives. Arrival times are computed from the lengths and speeds of the district's links.
  */
 
-import type { Command } from '../../cluster/log-commands.ts';
 import { digestOf } from '../../digest.ts';
 import { stageSecondsMin } from '../check-intersection.ts';
 import type { Intersection, Link } from '../district.ts';
+import type { Command } from './log-commands.ts';
 
 /** An intersection on the route, and the signal group that must be green there. */
 export interface Stop {

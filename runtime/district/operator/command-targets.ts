@@ -2,7 +2,7 @@
  * Validates the targets of a command (an intersection, a signal group or a route) against the
  * district's replicated state.
  */
-import type { State } from '../../../protocol/cluster/log-commands.ts';
+import type { State } from '../../../protocol/district/log/log-commands.ts';
 import { type Leg, planRouteLegs, type Stop } from '../../../protocol/district/log/route.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import { OperatorError } from '../../files/operator-error.ts';

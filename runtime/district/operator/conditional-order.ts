@@ -13,9 +13,12 @@ import {
 } from '../../../machines/district/commands/overrides.ts';
 import { digestDisplacedOrders } from '../../../machines/district/proposals/derived-commands.ts';
 import { type Audit, readAudit } from '../../../protocol/cluster/audit.ts';
-import type { State } from '../../../protocol/cluster/log-commands.ts';
-import { ORDERS_CHANGED } from '../../../protocol/cluster/refusal-codes.ts';
-import { type Order, orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
+import type { State } from '../../../protocol/district/log/log-commands.ts';
+import {
+  ORDERS_CHANGED,
+  type Order,
+  orderedLamps,
+} from '../../../protocol/district/log/operator-orders.ts';
 import { RefusalError } from '../../files/operator-error.ts';
 import type { Committed } from './district-client.ts';
 import type { DistrictSession } from './district-session.ts';

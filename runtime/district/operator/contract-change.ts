@@ -5,7 +5,6 @@
  */
 
 import type { BusEvent } from '../../../protocol/cluster/event.ts';
-import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { type Contract, contractDigest, type Timing } from '../../../protocol/cluster/timing.ts';
 import {
   checkTimingChange,
@@ -13,6 +12,7 @@ import {
   listTimingChanges,
 } from '../../../protocol/cluster/timing-change.ts';
 import { digestOf } from '../../../protocol/digest.ts';
+import type { State } from '../../../protocol/district/log/log-commands.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../files/operator-error.ts';
 import type { Dispatch } from './command-runner.ts';

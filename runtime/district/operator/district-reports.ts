@@ -2,7 +2,7 @@
 
 import { realClock } from '../../../actors/bus/clock.ts';
 import type { BusEvent, FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
-import { type State, stateSchema } from '../../../protocol/cluster/log-commands.ts';
+import { type State, stateSchema } from '../../../protocol/district/log/log-commands.ts';
 import { parseValidJson } from '../../../protocol/json.ts';
 import { schemaCheck } from '../../../protocol/schema-check.ts';
 import { Arrivals } from './arrivals.ts';

@@ -1,10 +1,10 @@
 /** The link of an operator command to a district. It asks the nodes for their reports every second. */
 import { realClock } from '../../../actors/bus/clock.ts';
 import { hasFallbackCycle } from '../../../protocol/cabinet/fallback-notice.ts';
-import { formatLogCommand } from '../../../protocol/cluster/command-traits.ts';
-import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
-import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import { formatLogCommand } from '../../../protocol/district/log/command-traits.ts';
+import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
+import { intersectionsOf } from '../../../protocol/district/log/roster.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { Obstacle } from '../../../protocol/district/status/obstacle.ts';

@@ -12,12 +12,12 @@ import { findChangeover } from '../../../machines/district/commands/changeovers.
 import { doesPlanFit } from '../../../machines/district/commands/intersection-change.ts';
 import { isDisputed, mergesOf } from '../../../machines/district/commands/merge-records.ts';
 import { validateCommand } from '../../../machines/district/replicated-state/apply-command.ts';
-import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
-import { descriptionOf } from '../../../protocol/cluster/roster.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import { type Difference, listDifferences } from '../../../protocol/district/change/differences.ts';
 import { hasSameWiring } from '../../../protocol/district/change/wiring.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
+import { descriptionOf } from '../../../protocol/district/log/roster.ts';
 import { isShared, nodesOf } from '../../../protocol/district/queries.ts';
 import { OperatorError } from '../../files/operator-error.ts';
 import type { Dispatch } from './command-runner.ts';

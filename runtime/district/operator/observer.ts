@@ -17,12 +17,15 @@ import { termAt } from '../../../machines/cluster/consensus/log.ts';
 import { type Replica, tentativeState } from '../../../machines/cluster/consensus/replica-state.ts';
 import { applyEventToState } from '../../../machines/district/replicated-state/apply-command.ts';
 import { decode } from '../../../protocol/cluster/codec.ts';
-import { findLimitViolation, isOperatorCommand } from '../../../protocol/cluster/command-traits.ts';
 import type { BusEvent } from '../../../protocol/cluster/event.ts';
-import { findUnsupported } from '../../../protocol/cluster/features.ts';
-import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import { findAcknowledgeViolation } from '../../../protocol/cluster/operator-limits.ts';
 import type { Contract } from '../../../protocol/cluster/timing.ts';
+import {
+  findLimitViolation,
+  isOperatorCommand,
+} from '../../../protocol/district/log/command-traits.ts';
+import { findUnsupported } from '../../../protocol/district/log/features.ts';
+import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { formatObstacle } from '../../../protocol/district/status/obstacle.ts';
 import { udpTcp } from '../../../transport/sockets/udp-tcp.ts';

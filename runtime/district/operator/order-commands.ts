@@ -5,11 +5,11 @@
 
 import { isEndedBy, validateOrder } from '../../../machines/district/commands/overrides.ts';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
-import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
-import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { orderedFlashOf } from '../../../protocol/district/flash-displays.ts';
+import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import type { Order, OrderKind } from '../../../protocol/district/log/operator-orders.ts';
+import { intersectionsOf } from '../../../protocol/district/log/roster.ts';
 import { namesLane } from '../../../protocol/district/queries.ts';
 import { OperatorError } from '../../files/operator-error.ts';
 import { listServingNodes } from './command-targets.ts';

@@ -7,7 +7,7 @@ import {
   withSuspended,
 } from '../../../machines/district/commands/overrides.ts';
 import { readAudit } from '../../../protocol/cluster/audit.ts';
-import type { State } from '../../../protocol/cluster/log-commands.ts';
+import type { State } from '../../../protocol/district/log/log-commands.ts';
 import {
   type Order,
   orderedLamps,

@@ -4,12 +4,13 @@
  */
 
 import { isAutomaticPlan } from '../../../machines/district/commands/plan-ids.ts';
-import { type Command, requestIdOf, type State } from '../../../protocol/cluster/log-commands.ts';
-import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
+import { requestIdOf } from '../../../protocol/cluster/log-commands.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import { checkPlan } from '../../../protocol/district/check-intersection.ts';
 import type { Control, Group, Intersection } from '../../../protocol/district/district.ts';
 import { createAdoptCommand, planOf } from '../../../protocol/district/log/free-plans.ts';
+import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
+import { intersectionsOf } from '../../../protocol/district/log/roster.ts';
 import { type Plan, runsFree } from '../../../protocol/district/plan.ts';
 import { listUncoordinated } from '../../../protocol/district/schedule-status.ts';
 import type { SuggestedCommand } from '../../../protocol/suggested-command.ts';

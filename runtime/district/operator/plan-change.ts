@@ -11,9 +11,9 @@ import {
   type PlanChanges,
 } from '../../../machines/signals/coordination/plan-changes.ts';
 import type { Problem } from '../../../protocol/assert.ts';
-import type { State } from '../../../protocol/cluster/log-commands.ts';
-import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
 import { createAdoptCommand, planOf } from '../../../protocol/district/log/free-plans.ts';
+import type { State } from '../../../protocol/district/log/log-commands.ts';
+import { intersectionsOf } from '../../../protocol/district/log/roster.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import { OperatorError } from '../../files/operator-error.ts';
 import { pluralise } from '../../pluralise.ts';

@@ -6,8 +6,8 @@
 
 import { findBlockingNodes } from '../../../machines/signals/shared-intersection/preemptions.ts';
 import type { Audit } from '../../../protocol/cluster/audit.ts';
-import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
-import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
+import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
+import { intersectionsOf } from '../../../protocol/district/log/roster.ts';
 import { createPreemptCommand, type Leg } from '../../../protocol/district/log/route.ts';
 import type { Dispatch } from './command-runner.ts';
 import { listServingNodes } from './command-targets.ts';

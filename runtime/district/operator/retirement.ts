@@ -8,13 +8,10 @@ import {
   apply,
   validateCommand,
 } from '../../../machines/district/replicated-state/apply-command.ts';
-import type { Retirement, State } from '../../../protocol/cluster/log-commands.ts';
-import {
-  buildRetireCommand,
-  intersectionsOf,
-  isRetired,
-} from '../../../protocol/cluster/roster.ts';
+import { isRetired } from '../../../protocol/cluster/roster.ts';
+import type { Retirement, State } from '../../../protocol/district/log/log-commands.ts';
 import type { Order } from '../../../protocol/district/log/operator-orders.ts';
+import { buildRetireCommand, intersectionsOf } from '../../../protocol/district/log/roster.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import { OperatorError } from '../../files/operator-error.ts';
 import type { Dispatch } from './command-runner.ts';

@@ -1,7 +1,6 @@
 /** Warnings for `greenwave status` about conditions that the nodes cannot report themselves. */
 
-import { OUTDATED_REMEDY } from '../../../protocol/cluster/features.ts';
-import { isOutdatedNode } from '../../../protocol/cluster/required-features.ts';
+import { isOutdatedNode, OUTDATED_REMEDY } from '../../../protocol/cluster/required-features.ts';
 import { CLOCK_TOLERANCE_MS } from '../../../protocol/cluster/time-base.ts';
 import { formatNames } from '../../../protocol/district/status/alarm-rows.ts';
 import { formatObstacle } from '../../../protocol/district/status/obstacle.ts';

@@ -24,7 +24,8 @@ import { recoverState } from '../../../machines/district/merge/transfer/recovere
 import { apply } from '../../../machines/district/replicated-state/apply-command.ts';
 import type { Stored } from '../../../machines/stored-state.ts';
 import { createClusterName, parseClusterRank } from '../../../protocol/cluster/cluster-name.ts';
-import type { State, Voter } from '../../../protocol/cluster/log-commands.ts';
+import type { Voter } from '../../../protocol/cluster/log-commands.ts';
+import type { State } from '../../../protocol/district/log/log-commands.ts';
 import { orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
 
 /** A summary of a store's contents for the operator. */

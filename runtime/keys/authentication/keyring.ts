@@ -4,10 +4,8 @@
  */
 
 import { randomBytes } from 'node:crypto';
-import { findLimitViolation } from '../../../protocol/cluster/command-traits.ts';
 import type { Holder } from '../../../protocol/cluster/key-records.ts';
 import type { KeyScheme, Signer } from '../../../protocol/cluster/key-scheme.ts';
-import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import {
   type AuthenticationResult,
   type Author,
@@ -20,6 +18,8 @@ import {
   findAcknowledgeViolation,
   type OperatorLimits,
 } from '../../../protocol/cluster/operator-limits.ts';
+import { findLimitViolation } from '../../../protocol/district/log/command-traits.ts';
+import type { Command } from '../../../protocol/district/log/log-commands.ts';
 import type { HolderLinkKeys, SharedKeys } from '../../../transport/transport.ts';
 import type { HolderFile } from '../holders/holder-file.ts';
 import {

@@ -15,10 +15,10 @@ import {
 import { reloadMachine } from '../../../machines/district/description/reload.ts';
 import { apply } from '../../../machines/district/replicated-state/apply-command.ts';
 import type { BusEvent, Emitted, FactOf } from '../../../protocol/cluster/event.ts';
-import type { State } from '../../../protocol/cluster/log-commands.ts';
-import { descriptionOf } from '../../../protocol/cluster/roster.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { State } from '../../../protocol/district/log/log-commands.ts';
+import { descriptionOf } from '../../../protocol/district/log/roster.ts';
 import type { AbstractLog } from '../abstract-log.ts';
 import type { Model } from '../model.ts';
 import { type Environment, type NodeView, storeOf } from '../node-model.ts';

@@ -16,8 +16,9 @@ import {
 } from '../../../machines/cluster/consensus/electorate.ts';
 import { valueAt } from '../../../machines/collections/immutable-map.ts';
 import type { BusEvent, Emitted } from '../../../protocol/cluster/event.ts';
-import type { Command, State, Voter } from '../../../protocol/cluster/log-commands.ts';
+import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import { lan } from '../../../protocol/cluster/timing.ts';
+import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import type { Bounds } from '../fault-budget.ts';
 import type { Model, StateSpaceSize } from '../model.ts';
 import { type Environment, type NodeView, storeOf, type Transition } from '../node-model.ts';

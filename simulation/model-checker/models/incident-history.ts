@@ -9,11 +9,11 @@ import { buildEntry } from '../../../machines/district/merge/transfer/part-entry
 import { recoverState } from '../../../machines/district/merge/transfer/recovered-state.ts';
 import { buildParts } from '../../../machines/district/merge/transfer/state-transfer.ts';
 import { apply, initialState } from '../../../machines/district/replicated-state/apply-command.ts';
-import { NODE_FEATURES } from '../../../protocol/cluster/features.ts';
-import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
-import { descriptionOf } from '../../../protocol/cluster/roster.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import { NODE_FEATURES } from '../../../protocol/district/log/features.ts';
+import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
+import { descriptionOf } from '../../../protocol/district/log/roster.ts';
 
 /** `change` sets a description that no other command sets. */
 export const COMMANDS = ['dark', 'flash', 'normal', 'change'] as const;

@@ -16,7 +16,7 @@ import {
 } from '../../../machines/district/replicated-state/apply-command.ts';
 import { canonicalText } from '../../../protocol/canonical-text.ts';
 import type { BusEvent, Emitted, FactOf } from '../../../protocol/cluster/event.ts';
-import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
+import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import type { AbstractLog, LogOffer, LogOutcome } from '../abstract-log.ts';
 import type { NodeView } from '../node-model.ts';
 

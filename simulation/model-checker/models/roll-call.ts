@@ -13,7 +13,7 @@ import type { Context } from '../../../machines/district/description/startup-sta
 import type { StoreStatus } from '../../../machines/district/description/startup-status.ts';
 import { canonicalText } from '../../../protocol/canonical-text.ts';
 import type { BusEvent, Emitted, InboundMessageOf } from '../../../protocol/cluster/event.ts';
-import type { Snapshot } from '../../../protocol/cluster/stored-log.ts';
+import type { Snapshot } from '../../../protocol/district/log/stored-log.ts';
 import { noLog } from '../abstract-log.ts';
 import type { Model } from '../model.ts';
 import { type Environment, type NodeView, storeOf, type Transition } from '../node-model.ts';

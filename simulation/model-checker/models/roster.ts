@@ -12,20 +12,16 @@ import {
   electorateMachine,
 } from '../../../machines/cluster/consensus/electorate.ts';
 import { valueAt } from '../../../machines/collections/immutable-map.ts';
-import { decodeCommand } from '../../../protocol/cluster/decoded-command.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
-import { NODE_FEATURES } from '../../../protocol/cluster/features.ts';
-import type { Command, State, Voter } from '../../../protocol/cluster/log-commands.ts';
-import {
-  buildRetireCommand,
-  descriptionOf,
-  isRetired,
-  isSameVoter,
-  VOLATILE_STORE,
-} from '../../../protocol/cluster/roster.ts';
+import type { Voter } from '../../../protocol/cluster/log-commands.ts';
+import { isRetired, isSameVoter, VOLATILE_STORE } from '../../../protocol/cluster/roster.ts';
 import { lan } from '../../../protocol/cluster/timing.ts';
 import { canonicalJson, digestOf } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import { decodeCommand } from '../../../protocol/district/log/decoded-command.ts';
+import { NODE_FEATURES } from '../../../protocol/district/log/features.ts';
+import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
+import { buildRetireCommand, descriptionOf } from '../../../protocol/district/log/roster.ts';
 import { noLog } from '../abstract-log.ts';
 import type { Model } from '../model.ts';
 import { type NodeView, storeOf, type Transition } from '../node-model.ts';

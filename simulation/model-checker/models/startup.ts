@@ -25,9 +25,9 @@ import {
 } from '../../../machines/district/description/startup-status.ts';
 import { type Context as Orders, ordersMachine } from '../../../machines/district/orders/orders.ts';
 import type { BusEvent, Emitted } from '../../../protocol/cluster/event.ts';
-import type { Snapshot } from '../../../protocol/cluster/stored-log.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import type { Order } from '../../../protocol/district/log/operator-orders.ts';
+import type { Snapshot } from '../../../protocol/district/log/stored-log.ts';
 import { mayHaveLostOrder } from '../../../protocol/district/status/startup-status.ts';
 import { noLog } from '../abstract-log.ts';
 import { type Disk, recover } from '../disk-model.ts';

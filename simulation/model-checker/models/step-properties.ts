@@ -10,7 +10,7 @@
 import { logKey } from '../../../machines/cluster/consensus/log.ts';
 import type { Replica } from '../../../machines/cluster/consensus/replica-state.ts';
 import { canonicalText } from '../../../protocol/canonical-text.ts';
-import type { Entry } from '../../../protocol/cluster/log-commands.ts';
+import type { Entry } from '../../../protocol/district/log/log-commands.ts';
 import type { Disk } from '../disk-model.ts';
 import type { Transition } from '../node-model.ts';
 

@@ -6,8 +6,8 @@
  */
 
 import type { CommandOutcome } from '../../../actors/requests/command-submitter.ts';
-import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { Command } from '../../../protocol/district/log/log-commands.ts';
 import type { CallOptions, CallSummary } from './call-types.ts';
 import type { DetailedVehicle } from './vehicle-details.ts';
 

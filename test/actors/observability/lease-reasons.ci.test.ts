@@ -1,8 +1,8 @@
 /** The greens of a shared intersection carry their reasons, from its nodes to the Intersection view. */
 import { beforeAll, expect, test } from 'vitest';
-import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
+import type { Command } from '../../../protocol/district/log/log-commands.ts';
 import { createSharedDistrict } from '../../../simulation/district/shared-district.ts';
 import { createSimulation } from '../../../simulation/district/simulation.ts';
 import { History } from '../../../visualizer/model/history.ts';

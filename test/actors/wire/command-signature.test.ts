@@ -8,7 +8,8 @@ import {
   listUnverified,
   signCommand,
 } from '../../../actors/wire/command-signature.ts';
-import { type Command, requestIdOf, type State } from '../../../protocol/cluster/log-commands.ts';
+import { requestIdOf } from '../../../protocol/cluster/log-commands.ts';
+import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
 import { commandDigest } from '../../../runtime/keys/holders/key-pair.ts';
 import { createGrant } from '../../../runtime/keys/shared/operator-grant.ts';

@@ -1,5 +1,5 @@
 /** The commands that operators give in everyday service. No id is ever used twice. */
-import type { Command } from '../../../protocol/cluster/log-commands.ts';
+import type { Command } from '../../../protocol/district/log/log-commands.ts';
 import { buildAcknowledgementRecord } from '../../../protocol/district/log/preempt-clear.ts';
 
 /** Returns commands that are valid in this order, and that leave no override in force. */

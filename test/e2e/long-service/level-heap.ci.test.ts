@@ -1,6 +1,6 @@
 /** Checks that the memory of long-running processes does not depend on how much they have done. */
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { commandTable } from '../../../protocol/cluster/log-commands.ts';
+import { commandTable } from '../../../protocol/district/log/log-commands.ts';
 import type { Observer } from '../../../runtime/district/operator/observer.ts';
 import { listCommands } from './commands.ts';
 import { ServicedDistrict } from './district.ts';

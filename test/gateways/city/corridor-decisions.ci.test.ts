@@ -15,8 +15,8 @@ import {
   computeOwnPlan,
 } from '../../../gateways/city/corridor/district-plan.ts';
 import { markPlanReleased } from '../../../machines/district/commands/plan-ids.ts';
-import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { checkPlan } from '../../../protocol/district/check-intersection.ts';
+import type { State } from '../../../protocol/district/log/log-commands.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import { type DistrictOnStreet, splitStreet } from './simulated-corridor.ts';
 

@@ -14,8 +14,8 @@ import {
 import { decodeJson, encodeJson, messageChecks } from '../../../gateways/city/messages.ts';
 import { streamsOf, subjectsOf, toSubjectToken } from '../../../gateways/city/subjects.ts';
 import type { DistrictAlarm } from '../../../protocol/alarms.ts';
-import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { encodePlan } from '../../../protocol/district/log/free-plans.ts';
+import type { State } from '../../../protocol/district/log/log-commands.ts';
 import { withDefaults } from '../../../protocol/district/resolved-district.ts';
 import { crossroads } from '../../e2e/crossroads.ts';
 

@@ -12,8 +12,8 @@ import {
   type SignedOrder,
 } from '../../../gateways/city/order-authoriser.ts';
 import { SHARED_KEY } from '../../../protocol/cluster/key-records.ts';
-import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import type { OperatorLimits } from '../../../protocol/cluster/operator-limits.ts';
+import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
 import { newKeyPair } from '../../../runtime/keys/holders/key-pair.ts';
 import {

@@ -1,7 +1,10 @@
 /** Tests that decoding names the meaning of a log command, and loses nothing. */
 import { expect, test } from 'vitest';
-import { type DecodedCommand, decodeCommand } from '../../../protocol/cluster/decoded-command.ts';
-import { type Command, commandTable } from '../../../protocol/cluster/log-commands.ts';
+import {
+  type DecodedCommand,
+  decodeCommand,
+} from '../../../protocol/district/log/decoded-command.ts';
+import { type Command, commandTable } from '../../../protocol/district/log/log-commands.ts';
 import { seeded } from '../../transport/seeded-random.ts';
 import { example } from '../fuzz-values.ts';
 

@@ -6,12 +6,12 @@ import {
   findRefusalCode,
 } from '../../../machines/district/proposals/leader-rules.ts';
 import { apply } from '../../../machines/district/replicated-state/apply-command.ts';
-import { traitsOf } from '../../../protocol/cluster/command-traits.ts';
-import { findUnsupported, NODE_FEATURES } from '../../../protocol/cluster/features.ts';
-import type { Command, Member, State } from '../../../protocol/cluster/log-commands.ts';
 import { REQUIRED_FEATURES } from '../../../protocol/cluster/required-features.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import { traitsOf } from '../../../protocol/district/log/command-traits.ts';
 import * as descriptions from '../../../protocol/district/log/description-features.ts';
+import { findUnsupported, NODE_FEATURES } from '../../../protocol/district/log/features.ts';
+import type { Command, Member, State } from '../../../protocol/district/log/log-commands.ts';
 import { crossroads } from '../../machines/signals/signal-control/two-stage-intersection.ts';
 
 const member = (k: number, features?: readonly string[]): Member => ({

@@ -1,7 +1,7 @@
 /** Tests whose retirement a board follows, and what a revocation says before it is signed. */
 import { describe, expect, test } from 'vitest';
 import { assert } from '../../../protocol/assert.ts';
-import type { State } from '../../../protocol/cluster/log-commands.ts';
+import type { State } from '../../../protocol/district/log/log-commands.ts';
 import { findMajorityLoss } from '../../../runtime/district/keys/administration/majority-loss.ts';
 import {
   planRevocation,

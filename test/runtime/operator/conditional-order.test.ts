@@ -1,7 +1,7 @@
 /** A conditional order is sent again if the leader refuses it because the orders have changed. */
 import { expect, test } from 'vitest';
 import { apply } from '../../../machines/district/replicated-state/apply-command.ts';
-import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
+import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import { commitOrder } from '../../../runtime/district/operator/conditional-order.ts';
 import type { DistrictClient } from '../../../runtime/district/operator/district-client.ts';
 import { DistrictReports } from '../../../runtime/district/operator/district-reports.ts';

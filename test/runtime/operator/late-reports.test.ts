@@ -2,7 +2,7 @@
 
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { BusEvent } from '../../../protocol/cluster/event.ts';
-import type { Command } from '../../../protocol/cluster/log-commands.ts';
+import type { Command } from '../../../protocol/district/log/log-commands.ts';
 import { formatObstacle } from '../../../protocol/district/status/obstacle.ts';
 import { acknowledgeAlarms } from '../../../runtime/district/operator/alarm-acknowledgement.ts';
 import { Arrivals } from '../../../runtime/district/operator/arrivals.ts';

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { realClock } from '../../../actors/bus/clock.ts';
 import { apply } from '../../../machines/district/replicated-state/apply-command.ts';
-import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
+import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import type { DistrictClient } from '../../../runtime/district/operator/district-client.ts';
 import { DistrictReports } from '../../../runtime/district/operator/district-reports.ts';
 import { DistrictSession } from '../../../runtime/district/operator/district-session.ts';

@@ -1,8 +1,8 @@
 /** What `docs/reference/library.md` says about the stores, the roster and the limits of members. */
 
 import { expect, test } from 'vitest';
-import { NODE_FEATURES } from '../../../protocol/cluster/features.ts';
 import { MEMBERS_MAX } from '../../../protocol/cluster/log-commands.ts';
+import { NODE_FEATURES } from '../../../protocol/district/log/features.ts';
 import { FREE_PLACES } from '../../../runtime/cluster-member/roster-eviction.ts';
 import { startCluster } from './scenarios.ts';
 import { type Member, replicaOf, type SimulatedMembers } from './simulated-members.ts';

@@ -2,8 +2,8 @@
 import { describe, expect, test } from 'vitest';
 import { readCalls } from '../../../actors/district/observability/call-status.ts';
 import type { Context as Phases } from '../../../machines/signals/signal-control/phases-context.ts';
-import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import { formatCall, listCalls } from '../../../protocol/district/log/calls.ts';
+import type { Command } from '../../../protocol/district/log/log-commands.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';

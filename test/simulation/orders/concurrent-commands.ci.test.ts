@@ -4,10 +4,10 @@ import { deriveFrom } from '../../../machines/district/proposals/derived-command
 import { apply } from '../../../machines/district/replicated-state/apply-command.ts';
 import { applyPlanChanges } from '../../../machines/signals/coordination/plan-changes.ts';
 import { assert } from '../../../protocol/assert.ts';
-import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
-import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
 import type { Timing } from '../../../protocol/cluster/timing.ts';
 import { digestOf } from '../../../protocol/digest.ts';
+import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
+import { intersectionsOf } from '../../../protocol/district/log/roster.ts';
 import { startDistrict } from './order-district.ts';
 
 /** Builds the command of the operator with the given number. */

@@ -5,7 +5,7 @@
 
 import { expect, test } from 'vitest';
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
-import type { Command } from '../../../protocol/cluster/log-commands.ts';
+import type { Command } from '../../../protocol/district/log/log-commands.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import {

@@ -6,7 +6,7 @@ import { expect, test, vi } from 'vitest';
 import { type Replica, tentativeState } from '../../../machines/cluster/consensus/replica-state.ts';
 import { withSuspended } from '../../../machines/district/commands/overrides.ts';
 import type { Context as Phases } from '../../../machines/signals/signal-control/phases-context.ts';
-import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
+import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import type {
   Committed,
   DistrictClient,

@@ -3,7 +3,7 @@ import type { CommandOutcome } from '../../../actors/requests/command-submitter.
 import type { Replica } from '../../../machines/cluster/consensus/replica-state.ts';
 import { initialState } from '../../../machines/district/replicated-state/apply-command.ts';
 import { applyAlarmChange, type DistrictAlarm } from '../../../protocol/alarms.ts';
-import type { Command } from '../../../protocol/cluster/log-commands.ts';
+import type { Command } from '../../../protocol/district/log/log-commands.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { createSimulation } from '../../../simulation/district/simulation.ts';
 import { leaderOf } from '../../../simulation/scenarios/workload.ts';

@@ -1,6 +1,6 @@
 /** What must be in force at an intersection, given the operators' commands in the order of the log. */
 import { readAudit } from '../../../protocol/cluster/audit.ts';
-import type { Command } from '../../../protocol/cluster/log-commands.ts';
+import type { Command } from '../../../protocol/district/log/log-commands.ts';
 
 interface ModelCall {
   readonly id: string;

@@ -4,8 +4,8 @@
  * over days of virtual time.
  */
 import { expect, test } from 'vitest';
-import { PREEMPTIONS_MAX } from '../../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import { PREEMPTIONS_MAX } from '../../../protocol/district/log/log-commands.ts';
 import {
   measureContextSizes,
   startSoakSimulation,

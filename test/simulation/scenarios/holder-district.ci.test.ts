@@ -1,6 +1,6 @@
 /** Tests a district in which every board and person has a key of its own, in virtual time. */
 import { expect, test } from 'vitest';
-import type { Command } from '../../../protocol/cluster/log-commands.ts';
+import type { Command } from '../../../protocol/district/log/log-commands.ts';
 import { createSimulation } from '../../../simulation/district/simulation.ts';
 import {
   ann,

@@ -4,8 +4,8 @@
  */
 import { assert, expect, test } from 'vitest';
 import { PREPARE_ENTRIES_MAX } from '../../../protocol/cluster/consensus-messages.ts';
-import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
+import type { Command } from '../../../protocol/district/log/log-commands.ts';
 import { createSimulation } from '../../../simulation/district/simulation.ts';
 import { crossroads } from '../../e2e/crossroads.ts';
 

@@ -1,6 +1,6 @@
 /** Tests how an operator recovers a district that has permanently lost a majority of its voters. */
 import { expect, test } from 'vitest';
-import type { State } from '../../../protocol/cluster/log-commands.ts';
+import type { State } from '../../../protocol/district/log/log-commands.ts';
 import { buildRecoveredStore } from '../../../runtime/district/store/new-cluster.ts';
 import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';
 import {

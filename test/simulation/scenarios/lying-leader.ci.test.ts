@@ -4,10 +4,10 @@ import { listSignedCommands, signCommand } from '../../../actors/wire/command-si
 import { operatorTools } from '../../../cli/options/simulated-operator-tools.ts';
 import type { Context as Orders } from '../../../machines/district/orders/orders.ts';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
-import type { Command } from '../../../protocol/cluster/log-commands.ts';
-import { buildRetireCommand, descriptionOf } from '../../../protocol/cluster/roster.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { Command } from '../../../protocol/district/log/log-commands.ts';
+import { buildRetireCommand, descriptionOf } from '../../../protocol/district/log/roster.ts';
 import { intersectionOf } from '../../../protocol/district/queries.ts';
 import { commandDigest } from '../../../runtime/keys/holders/key-pair.ts';
 import { createSimulation } from '../../../simulation/district/simulation.ts';

@@ -3,8 +3,8 @@
  */
 import { expect, test } from 'vitest';
 import { isDisputed, isUndecided } from '../../../machines/district/commands/merge-records.ts';
-import { buildRetireCommand, descriptionOf } from '../../../protocol/cluster/roster.ts';
 import { buildAcknowledgementRecord } from '../../../protocol/district/log/preempt-clear.ts';
+import { buildRetireCommand, descriptionOf } from '../../../protocol/district/log/roster.ts';
 import { readDistrict } from '../../../runtime/district/files/district-file.ts';
 import { buildRecoveredStore } from '../../../runtime/district/store/new-cluster.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';

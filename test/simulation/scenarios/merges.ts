@@ -1,6 +1,6 @@
 /** Helpers for simulations in which clusters of one district meet. */
 import { expect } from 'vitest';
-import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
+import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';
 import { findConvergenceProblem } from '../../../simulation/scenarios/convergence.ts';

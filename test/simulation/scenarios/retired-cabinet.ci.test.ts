@@ -1,7 +1,7 @@
 /** Tests that a cabinet learns of its retirement from the revocation of its key, in virtual time. */
 import { expect, test } from 'vitest';
 import { assert } from '../../../protocol/assert.ts';
-import { buildRetireCommand } from '../../../protocol/cluster/roster.ts';
+import { buildRetireCommand } from '../../../protocol/district/log/roster.ts';
 import { signRetirement } from '../../../runtime/district/keys/administration/revocation.ts';
 import { signRecord } from '../../../runtime/keys/holders/signed-record.ts';
 import { createSimulation } from '../../../simulation/district/simulation.ts';

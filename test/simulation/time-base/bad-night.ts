@@ -7,8 +7,9 @@
  * its node's start, a change of plan, midnight or daylight saving time, or a change of the time that
  * its node can know. An alarm about a plan excuses only the intersection that it names.
  */
-import { buildRetireCommand } from '../../../protocol/cluster/roster.ts';
+
 import { canonicalJson } from '../../../protocol/digest.ts';
+import { buildRetireCommand } from '../../../protocol/district/log/roster.ts';
 import type { Timetable } from '../../../protocol/district/plan-timetable.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { parseTimetable } from '../../../runtime/district/operator/timetable-rows.ts';

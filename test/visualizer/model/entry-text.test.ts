@@ -1,6 +1,6 @@
 /** Tests how the Cluster view tells the admissions of one node apart. */
 import { expect, test } from 'vitest';
-import type { Command } from '../../../protocol/cluster/log-commands.ts';
+import type { Command } from '../../../protocol/district/log/log-commands.ts';
 import { formatEntry } from '../../../visualizer/model/entry-text.ts';
 
 const admit = (node: string, fields = {}): Command => ({

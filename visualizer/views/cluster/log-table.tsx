@@ -1,7 +1,7 @@
 /** Table of the entries whose commit the journal has recorded, newest first. */
 
-import { formatLogCommand } from '../../../protocol/cluster/command-traits.ts';
-import { decodeCommand } from '../../../protocol/cluster/decoded-command.ts';
+import { formatLogCommand } from '../../../protocol/district/log/command-traits.ts';
+import { decodeCommand } from '../../../protocol/district/log/decoded-command.ts';
 import { planOf } from '../../../protocol/district/log/free-plans.ts';
 import { formatTargets } from '../../../protocol/district/log/order-text.ts';
 import { describeCycle } from '../../../protocol/district/plan.ts';

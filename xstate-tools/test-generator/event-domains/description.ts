@@ -2,8 +2,9 @@
  * Test generator inputs for `description`: replicated states and files that agree or differ, and
  * changeovers that are pending or replaced.
  */
-import type { State } from '../../../protocol/cluster/log-commands.ts';
+
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { State } from '../../../protocol/district/log/log-commands.ts';
 import type { EventDomain } from '../event-domain.ts';
 import {
   committedEvent,

@@ -2,7 +2,7 @@
  * Test generator inputs for the machine that controls a node's lamps at a shared intersection
  * (`holder`): logs with and without scheduled green intervals, and the lamp driver's responses.
  */
-import type { Command } from '../../../protocol/cluster/log-commands.ts';
+import type { Command } from '../../../protocol/district/log/log-commands.ts';
 import type { EventDomain } from '../event-domain.ts';
 import {
   callPreemption,

@@ -2,7 +2,9 @@
  * The cases that the rules of log replication distinguish. Those rules are in the functions that the
  * replica machine calls, where the search sees no branches. Sections refer to the Raft paper.
  */
-import type { Command, Voter } from '../../../protocol/cluster/log-commands.ts';
+
+import type { Voter } from '../../../protocol/cluster/log-commands.ts';
+import type { Command } from '../../../protocol/district/log/log-commands.ts';
 import { voter } from '../event-domain.ts';
 import type { Move } from '../machine-run.ts';
 import { grantOrderedFlash, grantRight, openTimescale } from './rights.ts';

@@ -2,7 +2,7 @@
  * Log commands for right-of-way leases, which allow a signal group to show green. The test
  * generator uses these commands for all machines that control shared intersections.
  */
-import type { Command } from '../../../protocol/cluster/log-commands.ts';
+import type { Command } from '../../../protocol/district/log/log-commands.ts';
 import { admit, sharedIntersection, timing } from './shared-values.ts';
 
 export const openTimescale = (term = 1, startMs = 0): Command => ({

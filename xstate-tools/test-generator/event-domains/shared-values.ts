@@ -3,9 +3,9 @@
  * two nodes control, its plan, and common events.
  */
 import { initialState } from '../../../machines/district/replicated-state/apply-command.ts';
-import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import { lan } from '../../../protocol/cluster/timing.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import { voter } from '../event-domain.ts';
 import type { MachineEvent, Move } from '../machine-run.ts';
 

@@ -8,19 +8,20 @@
  */
 
 import { HISTORY_MAX, type HistoryEntry, readAudit } from '../../../../protocol/cluster/audit.ts';
+import { MEMBERS_MAX } from '../../../../protocol/cluster/log-commands.ts';
+import { byNode, isRetired, isVacant } from '../../../../protocol/cluster/roster.ts';
+import type { Timing } from '../../../../protocol/cluster/timing.ts';
+import { canonicalJson } from '../../../../protocol/digest.ts';
 import {
   type Command,
   commandSchema,
-  MEMBERS_MAX,
   type MergedMember,
   REGISTER_KINDS,
   type Registers,
   type State,
-} from '../../../../protocol/cluster/log-commands.ts';
-import { byNode, descriptionOf, isRetired, isVacant } from '../../../../protocol/cluster/roster.ts';
-import type { Timing } from '../../../../protocol/cluster/timing.ts';
-import { canonicalJson } from '../../../../protocol/digest.ts';
+} from '../../../../protocol/district/log/log-commands.ts';
 import type { Target } from '../../../../protocol/district/log/registers.ts';
+import { descriptionOf } from '../../../../protocol/district/log/roster.ts';
 import { nodesOf } from '../../../../protocol/district/queries.ts';
 import { schemaCheck } from '../../../../protocol/schema-check.ts';
 import { digestDescription, listFileValues, toDescription } from '../../commands/file-values.ts';

@@ -1,9 +1,9 @@
 /** Finds the registers about which an operator must decide after a merge, and describes them. */
 
 import { readAudit } from '../../../../protocol/cluster/audit.ts';
-import { formatStoredCommand } from '../../../../protocol/cluster/command-traits.ts';
-import { decodeCommand } from '../../../../protocol/cluster/decoded-command.ts';
 import { digestOf } from '../../../../protocol/digest.ts';
+import { formatStoredCommand } from '../../../../protocol/district/log/command-traits.ts';
+import { decodeCommand } from '../../../../protocol/district/log/decoded-command.ts';
 import { formatStoredOverride } from '../../../../protocol/district/log/order-text.ts';
 import type { Target } from '../../../../protocol/district/log/registers.ts';
 import { toDescription } from '../../commands/file-values.ts';

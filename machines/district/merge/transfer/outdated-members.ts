@@ -3,10 +3,10 @@
  * an old spare board does. Such a cluster hands over its commands, but takes in no other.
  */
 
-import { listOutdatedNodes } from '../../../../protocol/cluster/features.ts';
-import type { MergedMember, State } from '../../../../protocol/cluster/log-commands.ts';
 import { isOutdatedNode } from '../../../../protocol/cluster/required-features.ts';
 import { VACANT } from '../../../../protocol/cluster/roster.ts';
+import { listOutdatedNodes } from '../../../../protocol/district/log/features.ts';
+import type { MergedMember, State } from '../../../../protocol/district/log/log-commands.ts';
 import { isFile, toValues, type Value } from '../../registers/register-values.ts';
 
 /** Returns why a cluster takes in no other, as the node that asks to join will report it. */

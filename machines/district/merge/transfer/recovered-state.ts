@@ -1,7 +1,7 @@
 /** Derives the state with which a cluster starts that `greenwave recover` creates from one store. */
 
-import type { State } from '../../../../protocol/cluster/log-commands.ts';
 import { omit } from '../../../../protocol/collections.ts';
+import type { State } from '../../../../protocol/district/log/log-commands.ts';
 import { applyMergeRecord } from '../../commands/merge-records.ts';
 import { buildReceipt, type Source, versionOf } from './state-transfer.ts';
 

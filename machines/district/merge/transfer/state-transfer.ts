@@ -5,18 +5,18 @@
  */
 
 import type { HistoryEntry } from '../../../../protocol/cluster/audit.ts';
+import { digestOf } from '../../../../protocol/digest.ts';
 import type {
   CommandRecord,
   MergedMember,
   State,
-} from '../../../../protocol/cluster/log-commands.ts';
+} from '../../../../protocol/district/log/log-commands.ts';
 import type {
   Merges,
   Receipt,
   StateTransferVersion,
-} from '../../../../protocol/cluster/merge-record.ts';
-import type { Snapshot } from '../../../../protocol/cluster/stored-log.ts';
-import { digestOf } from '../../../../protocol/digest.ts';
+} from '../../../../protocol/district/log/merge-record.ts';
+import type { Snapshot } from '../../../../protocol/district/log/stored-log.ts';
 import { listFileValues } from '../../commands/file-values.ts';
 import { mergesOf } from '../../commands/merge-records.ts';
 import { identifyOrder, isTimed, toOrder, withSuspended } from '../../commands/overrides.ts';

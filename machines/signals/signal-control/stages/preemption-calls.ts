@@ -8,14 +8,14 @@
  * input survives a node restart. A transit call adjusts a green once and does not preempt.
  */
 
+import type { FactOf } from '../../../../protocol/cluster/event.ts';
+import type { Intersection } from '../../../../protocol/district/district.ts';
 import {
   type Decoded,
   type DecodedCommand,
   decodeCommand,
-} from '../../../../protocol/cluster/decoded-command.ts';
-import type { FactOf } from '../../../../protocol/cluster/event.ts';
-import type { Preemption } from '../../../../protocol/cluster/log-commands.ts';
-import type { Intersection } from '../../../../protocol/district/district.ts';
+} from '../../../../protocol/district/log/decoded-command.ts';
+import type { Preemption } from '../../../../protocol/district/log/log-commands.ts';
 import {
   type CallTiming,
   computeCallPeriod,

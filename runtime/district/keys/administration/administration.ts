@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { listRetirableNodes } from '../../../../machines/district/commands/roster.ts';
 import type { Holder } from '../../../../protocol/cluster/key-records.ts';
-import type { State } from '../../../../protocol/cluster/log-commands.ts';
+import type { State } from '../../../../protocol/district/log/log-commands.ts';
 import { nodesOf } from '../../../../protocol/district/queries.ts';
 import type { District } from '../../../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../../files/operator-error.ts';

@@ -2,8 +2,8 @@
 
 import { listRetirableNodes } from '../../../../machines/district/commands/roster.ts';
 import type { InboundMessageOf } from '../../../../protocol/cluster/event.ts';
-import type { State } from '../../../../protocol/cluster/log-commands.ts';
-import { intersectionsOf } from '../../../../protocol/cluster/roster.ts';
+import type { State } from '../../../../protocol/district/log/log-commands.ts';
+import { intersectionsOf } from '../../../../protocol/district/log/roster.ts';
 import { nodesOf } from '../../../../protocol/district/queries.ts';
 import type { District } from '../../../../protocol/district/resolved-district.ts';
 import type { KeyRegistry } from '../../../keys/holders/key-registry.ts';

@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { BusEvent, Emitted } from '../../../../protocol/cluster/event.ts';
-import type { State } from '../../../../protocol/cluster/log-commands.ts';
+import type { State } from '../../../../protocol/district/log/log-commands.ts';
 import type { District } from '../../../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../../files/operator-error.ts';
 import type { Keyring } from '../../../keys/authentication/keyring.ts';

@@ -4,9 +4,9 @@
  */
 import { listSignedCommands } from '../../../../actors/wire/command-signature.ts';
 import { readAudit } from '../../../../protocol/cluster/audit.ts';
-import { formatLogCommand } from '../../../../protocol/cluster/command-traits.ts';
 import type { Holder } from '../../../../protocol/cluster/key-records.ts';
-import type { State } from '../../../../protocol/cluster/log-commands.ts';
+import { formatLogCommand } from '../../../../protocol/district/log/command-traits.ts';
+import type { State } from '../../../../protocol/district/log/log-commands.ts';
 import { OperatorError } from '../../../files/operator-error.ts';
 import type { Keyring } from '../../../keys/authentication/keyring.ts';
 import { commandDigest } from '../../../keys/holders/key-pair.ts';

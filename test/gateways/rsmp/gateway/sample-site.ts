@@ -14,7 +14,7 @@ import {
   validateCommand,
 } from '../../../../machines/district/replicated-state/apply-command.ts';
 import type { InboundMessage, InboundMessageOf } from '../../../../protocol/cluster/event.ts';
-import type { Command, State } from '../../../../protocol/cluster/log-commands.ts';
+import type { Command, State } from '../../../../protocol/district/log/log-commands.ts';
 import { withDefaults } from '../../../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../../../runtime/files/operator-error.ts';
 import { crossroads } from '../../../e2e/crossroads.ts';

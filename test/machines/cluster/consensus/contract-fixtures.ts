@@ -7,9 +7,9 @@ import {
   initialState,
   validateCommand,
 } from '../../../../machines/district/replicated-state/apply-command.ts';
-import type { Command, State } from '../../../../protocol/cluster/log-commands.ts';
 import { lan, type Timing } from '../../../../protocol/cluster/timing.ts';
 import { digestOf } from '../../../../protocol/digest.ts';
+import type { Command, State } from '../../../../protocol/district/log/log-commands.ts';
 import { admitting, voters } from './replica-fixtures.ts';
 
 export const first = lan();

@@ -7,7 +7,7 @@ import {
   type ContractInput,
   contractMachine,
 } from '../../../../machines/cluster/consensus/contract.ts';
-import type { Command } from '../../../../protocol/cluster/log-commands.ts';
+import type { Command } from '../../../../protocol/district/log/log-commands.ts';
 import { MachineRunner } from '../../machine-runner.ts';
 import { isPlain, prove, type Row, runSteps, type Step } from '../../table.ts';
 import {

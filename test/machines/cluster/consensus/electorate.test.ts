@@ -9,9 +9,10 @@ import {
 } from '../../../../machines/cluster/consensus/electorate.ts';
 import { createDurableVoters } from '../../../../machines/cluster/voter-policy.ts';
 import { withPair } from '../../../../machines/collections/immutable-map.ts';
-import type { Command, Member, Voter } from '../../../../protocol/cluster/log-commands.ts';
+import type { Voter } from '../../../../protocol/cluster/log-commands.ts';
 import { VOLATILE_STORE } from '../../../../protocol/cluster/roster.ts';
 import { lan } from '../../../../protocol/cluster/timing.ts';
+import type { Command, Member } from '../../../../protocol/district/log/log-commands.ts';
 import { MachineRunner, only } from '../../machine-runner.ts';
 import { isPlain, runStep, runSteps } from '../../table.ts';
 import { admitting, changing, elected, lost, voter } from './replica-fixtures.ts';

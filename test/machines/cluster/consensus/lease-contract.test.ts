@@ -4,8 +4,8 @@
  */
 import { describe, expect, test } from 'vitest';
 import { formerLeaseMs } from '../../../../machines/cluster/consensus/lease.ts';
-import type { Command } from '../../../../protocol/cluster/log-commands.ts';
 import type { Timing } from '../../../../protocol/cluster/timing.ts';
+import type { Command } from '../../../../protocol/district/log/log-commands.ts';
 import {
   advanced,
   ask,

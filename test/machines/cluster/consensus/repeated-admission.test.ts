@@ -5,7 +5,7 @@ import {
   apply,
   initialState,
 } from '../../../../machines/district/replicated-state/apply-command.ts';
-import type { Command } from '../../../../protocol/cluster/log-commands.ts';
+import type { Command } from '../../../../protocol/district/log/log-commands.ts';
 import { admitting, opening, voters } from './replica-fixtures.ts';
 
 const admit = admitting('z');

@@ -8,10 +8,11 @@ import {
   replicaMachine,
 } from '../../../../machines/cluster/consensus/replica.ts';
 import type { StoredLog } from '../../../../machines/cluster/consensus/replica-state.ts';
-import { NODE_FEATURES } from '../../../../protocol/cluster/features.ts';
-import type { Command, Entry, Voter } from '../../../../protocol/cluster/log-commands.ts';
+import type { Voter } from '../../../../protocol/cluster/log-commands.ts';
 import type { Message } from '../../../../protocol/cluster/messages.ts';
 import { lan } from '../../../../protocol/cluster/timing.ts';
+import { NODE_FEATURES } from '../../../../protocol/district/log/features.ts';
+import type { Command, Entry } from '../../../../protocol/district/log/log-commands.ts';
 import { MachineRunner, receivedFrom } from '../../machine-runner.ts';
 import { type Row, runSteps, type Step, sends } from '../../table.ts';
 

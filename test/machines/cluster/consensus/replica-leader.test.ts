@@ -6,8 +6,8 @@
 
 import { describe, expect, test } from 'vitest';
 import type { replicaMachine } from '../../../../machines/cluster/consensus/replica.ts';
-import { NODE_FEATURES } from '../../../../protocol/cluster/features.ts';
 import { ALL } from '../../../../protocol/cluster/requests.ts';
+import { NODE_FEATURES } from '../../../../protocol/district/log/features.ts';
 import { FRAME_BYTES_MAX } from '../../../../transport/transport.ts';
 import { only, receivedFrom, sent } from '../../machine-runner.ts';
 import { isPlain, prove, runStep, runSteps, sends } from '../../table.ts';

@@ -7,8 +7,8 @@ import {
   type EnrolmentInput,
   enrolmentMachine,
 } from '../../../../machines/district/description/enrolment.ts';
-import type { Member } from '../../../../protocol/cluster/log-commands.ts';
 import { lan } from '../../../../protocol/cluster/timing.ts';
+import type { Member } from '../../../../protocol/district/log/log-commands.ts';
 import { crossroad } from '../../../e2e/crossroads.ts';
 import { MachineRunner } from '../../machine-runner.ts';
 import { isPlain, prove, type Row } from '../../table.ts';

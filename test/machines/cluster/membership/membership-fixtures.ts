@@ -5,9 +5,9 @@ import {
   membershipMachine,
 } from '../../../../machines/cluster/membership/membership.ts';
 import type { Only } from '../../../../protocol/cluster/event.ts';
-import { NODE_FEATURES } from '../../../../protocol/cluster/features.ts';
 import type { Message } from '../../../../protocol/cluster/messages.ts';
 import { contractDigest } from '../../../../protocol/cluster/timing.ts';
+import { NODE_FEATURES } from '../../../../protocol/district/log/features.ts';
 import { contract, MachineRunner } from '../../machine-runner.ts';
 
 export const address = (k: number) => ({ host: '10.0.0.1', port: 6000 + k });

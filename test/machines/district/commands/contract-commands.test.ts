@@ -4,8 +4,8 @@
  */
 import { describe, expect, test } from 'vitest';
 import { apply } from '../../../../machines/district/replicated-state/apply-command.ts';
-import type { Command, State } from '../../../../protocol/cluster/log-commands.ts';
 import { FORMER_CONTRACTS_MAX } from '../../../../protocol/cluster/timing-change.ts';
+import type { Command, State } from '../../../../protocol/district/log/log-commands.ts';
 import {
   change,
   first,

@@ -7,7 +7,7 @@ import {
   apply,
   validateCommand,
 } from '../../../../machines/district/replicated-state/apply-command.ts';
-import type { Command, State } from '../../../../protocol/cluster/log-commands.ts';
+import type { Command, State } from '../../../../protocol/district/log/log-commands.ts';
 import { shared } from '../../signals/signal-control/two-stage-intersection.ts';
 
 const BOUND_MS = 100;

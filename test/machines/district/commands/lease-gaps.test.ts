@@ -4,7 +4,7 @@ import {
   apply,
   validateCommand,
 } from '../../../../machines/district/replicated-state/apply-command.ts';
-import type { Command, State } from '../../../../protocol/cluster/log-commands.ts';
+import type { Command, State } from '../../../../protocol/district/log/log-commands.ts';
 import type { Grant } from '../../../../protocol/district/log/right-of-way.ts';
 import {
   BOUND_MS,

@@ -9,9 +9,9 @@ import {
   computeSettlingTimeMs,
 } from '../../../../machines/district/commands/right-of-way.ts';
 import { apply } from '../../../../machines/district/replicated-state/apply-command.ts';
-import type { Command } from '../../../../protocol/cluster/log-commands.ts';
 import { lan, maxDriftMs, type Timing } from '../../../../protocol/cluster/timing.ts';
 import { RIGHT_OF_WAY_KEYS } from '../../../../protocol/cluster/timing-change.ts';
+import type { Command } from '../../../../protocol/district/log/log-commands.ts';
 import type { Timescale } from '../../../../protocol/district/log/right-of-way.ts';
 import {
   dismiss,

@@ -6,7 +6,7 @@ import {
   initialState,
   validateCommand,
 } from '../../../../machines/district/replicated-state/apply-command.ts';
-import type { Command, State } from '../../../../protocol/cluster/log-commands.ts';
+import type { Command, State } from '../../../../protocol/district/log/log-commands.ts';
 import { admissions } from './rights-intersection.ts';
 
 export const C = 200;

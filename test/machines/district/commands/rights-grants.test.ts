@@ -7,7 +7,7 @@ import {
   rightOf,
 } from '../../../../machines/district/commands/right-of-way.ts';
 import { apply } from '../../../../machines/district/replicated-state/apply-command.ts';
-import type { Command, State } from '../../../../protocol/cluster/log-commands.ts';
+import type { Command, State } from '../../../../protocol/district/log/log-commands.ts';
 import type { Interval } from '../../../../protocol/district/log/right-of-way.ts';
 import {
   dismiss,

@@ -2,8 +2,9 @@
  * Building blocks for the randomised right-of-way simulations: an intersection with four nodes, its
  * conflict table, and clocks that change their rate.
  */
-import type { Command } from '../../../../protocol/cluster/log-commands.ts';
+
 import type { Intersection } from '../../../../protocol/district/district.ts';
+import type { Command } from '../../../../protocol/district/log/log-commands.ts';
 
 export const NODES = ['n1', 'n2', 'n3', 'n4'] as const;
 const group = (id: string) =>

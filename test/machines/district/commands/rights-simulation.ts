@@ -10,7 +10,7 @@
 
 import type * as Rights from '../../../../machines/district/commands/right-of-way.ts';
 import type * as DistrictState from '../../../../machines/district/replicated-state/apply-command.ts';
-import type { Command, State } from '../../../../protocol/cluster/log-commands.ts';
+import type { Command, State } from '../../../../protocol/district/log/log-commands.ts';
 import type { Interval } from '../../../../protocol/district/log/right-of-way.ts';
 import { createRandom, type Random } from '../../../../simulation/district/random.ts';
 import {

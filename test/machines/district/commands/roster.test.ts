@@ -4,11 +4,11 @@ import {
   apply,
   validateCommand,
 } from '../../../../machines/district/replicated-state/apply-command.ts';
-import { NODE_FEATURES } from '../../../../protocol/cluster/features.ts';
-import type { Command, State } from '../../../../protocol/cluster/log-commands.ts';
-import { buildRetireCommand } from '../../../../protocol/cluster/roster.ts';
 import { digestOf } from '../../../../protocol/digest.ts';
 import type { Intersection } from '../../../../protocol/district/district.ts';
+import { NODE_FEATURES } from '../../../../protocol/district/log/features.ts';
+import type { Command, State } from '../../../../protocol/district/log/log-commands.ts';
+import { buildRetireCommand } from '../../../../protocol/district/log/roster.ts';
 import { resolveRetirement } from '../../../../runtime/district/operator/retirement.ts';
 import { crossroad } from '../../../e2e/crossroads.ts';
 

@@ -23,11 +23,11 @@ import {
 import type { Lamps } from '../../../../protocol/cabinet/lamp.ts';
 import type { LampObservation } from '../../../../protocol/cabinet/lamp-safety-checker.ts';
 import { parseRefusalCode } from '../../../../protocol/cabinet/latch-refusal.ts';
-import type { State } from '../../../../protocol/cluster/log-commands.ts';
 import type { MessageAuthenticator } from '../../../../protocol/cluster/message-authentication.ts';
-import { descriptionOf } from '../../../../protocol/cluster/roster.ts';
 import { digestOf } from '../../../../protocol/digest.ts';
 import type { DistrictFile, Intersection } from '../../../../protocol/district/district.ts';
+import type { State } from '../../../../protocol/district/log/log-commands.ts';
+import { descriptionOf } from '../../../../protocol/district/log/roster.ts';
 import { intersectionOf, nodesOf } from '../../../../protocol/district/queries.ts';
 import { type District, withDefaults } from '../../../../protocol/district/resolved-district.ts';
 import { createRandom } from '../../../../simulation/district/random.ts';

@@ -1,7 +1,7 @@
 /** Tests which orders reach the lamps of a node that was cut off, in virtual time. */
 import { expect, test } from 'vitest';
 import { PREPARE_ENTRIES_MAX } from '../../../../protocol/cluster/consensus-messages.ts';
-import type { Command } from '../../../../protocol/cluster/log-commands.ts';
+import type { Command } from '../../../../protocol/district/log/log-commands.ts';
 import { crossroad } from '../../../e2e/crossroads.ts';
 import { ChangingDistrict } from './changing-district.ts';
 

@@ -2,8 +2,8 @@
 import { describe, expect, test } from 'vitest';
 import { readQuorumStatus } from '../../../../actors/node/roster-view.ts';
 import type { Replica } from '../../../../machines/cluster/consensus/replica-state.ts';
-import type { Command, State } from '../../../../protocol/cluster/log-commands.ts';
-import { buildRetireCommand, descriptionOf } from '../../../../protocol/cluster/roster.ts';
+import type { Command, State } from '../../../../protocol/district/log/log-commands.ts';
+import { buildRetireCommand, descriptionOf } from '../../../../protocol/district/log/roster.ts';
 import { formatVoters } from '../../../../protocol/quorum-status.ts';
 import { resolveRetirement } from '../../../../runtime/district/operator/retirement.ts';
 import { crossroads } from '../../../e2e/crossroads.ts';

@@ -4,15 +4,15 @@ import {
   apply,
   validateCommand,
 } from '../../../../machines/district/replicated-state/apply-command.ts';
-import {
-  findLimitViolation,
-  isOperatorCommand,
-} from '../../../../protocol/cluster/command-traits.ts';
-import type { Command, State } from '../../../../protocol/cluster/log-commands.ts';
 import { LIMITED_COMMANDS } from '../../../../protocol/cluster/operator-limits.ts';
 import { digestOf } from '../../../../protocol/digest.ts';
 import { listDifferences } from '../../../../protocol/district/change/differences.ts';
 import type { Group, Intersection } from '../../../../protocol/district/district.ts';
+import {
+  findLimitViolation,
+  isOperatorCommand,
+} from '../../../../protocol/district/log/command-traits.ts';
+import type { Command, State } from '../../../../protocol/district/log/log-commands.ts';
 import { crossroad } from '../../../e2e/crossroads.ts';
 import { SHARED, withTimes } from './power-cuts.ts';
 

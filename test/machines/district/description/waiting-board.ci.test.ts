@@ -1,8 +1,8 @@
 /** Tests boards that run with `--wait-for-district` and have a store, in virtual time. */
 import { describe, expect, test } from 'vitest';
 import { isDisputed } from '../../../../machines/district/commands/merge-records.ts';
-import { descriptionOf } from '../../../../protocol/cluster/roster.ts';
 import type { DistrictFile } from '../../../../protocol/district/district.ts';
+import { descriptionOf } from '../../../../protocol/district/log/roster.ts';
 import { crossroad } from '../../../e2e/crossroads.ts';
 import { countGreens } from './changeover-judge.ts';
 import { ChangingDistrict } from './changing-district.ts';

@@ -11,11 +11,11 @@ import {
   apply,
   initialState,
 } from '../../../../machines/district/replicated-state/apply-command.ts';
-import { NODE_FEATURES } from '../../../../protocol/cluster/features.ts';
-import type { Command, State } from '../../../../protocol/cluster/log-commands.ts';
-import { descriptionOf } from '../../../../protocol/cluster/roster.ts';
 import { digestOf } from '../../../../protocol/digest.ts';
 import type { Intersection } from '../../../../protocol/district/district.ts';
+import { NODE_FEATURES } from '../../../../protocol/district/log/features.ts';
+import type { Command, State } from '../../../../protocol/district/log/log-commands.ts';
+import { descriptionOf } from '../../../../protocol/district/log/roster.ts';
 import { createDistrict } from '../../../../simulation/district/generated-district.ts';
 import { shiftMaximumGreens } from '../../../../simulation/scenarios/maintenance.ts';
 

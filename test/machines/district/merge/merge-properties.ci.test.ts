@@ -10,9 +10,9 @@ import {
 } from '../../../../machines/district/commands/plan-ids.ts';
 import { mergeValues, toValues } from '../../../../machines/district/registers/register-values.ts';
 import { buildPlan } from '../../../../machines/signals/coordination/plan-builder.ts';
-import type { Command, State } from '../../../../protocol/cluster/log-commands.ts';
-import { buildRetireCommand, intersectionsOf } from '../../../../protocol/cluster/roster.ts';
 import { digestOf } from '../../../../protocol/digest.ts';
+import type { Command, State } from '../../../../protocol/district/log/log-commands.ts';
+import { buildRetireCommand, intersectionsOf } from '../../../../protocol/district/log/roster.ts';
 import { shiftMaximumGreens } from '../../../../simulation/scenarios/maintenance.ts';
 import { admit, change, found, merge, recover, run, x1, x2, x3 } from './clusters.ts';
 

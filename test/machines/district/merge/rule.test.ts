@@ -23,20 +23,16 @@ import { validateCommand } from '../../../../machines/district/replicated-state/
 import { buildPlan } from '../../../../machines/signals/coordination/plan-builder.ts';
 import { coversDistrict } from '../../../../machines/signals/coordination/plan-selection.ts';
 import { HISTORY_MAX } from '../../../../protocol/cluster/audit.ts';
-import {
-  type Command,
-  requestIdOf,
-  type State,
-} from '../../../../protocol/cluster/log-commands.ts';
-import type { StateTransferVersion } from '../../../../protocol/cluster/merge-record.ts';
+import { requestIdOf } from '../../../../protocol/cluster/log-commands.ts';
+import { isRetired, VACANT } from '../../../../protocol/cluster/roster.ts';
+import type { Command, State } from '../../../../protocol/district/log/log-commands.ts';
+import type { StateTransferVersion } from '../../../../protocol/district/log/merge-record.ts';
+import { buildAcknowledgementRecord } from '../../../../protocol/district/log/preempt-clear.ts';
 import {
   buildRetireCommand,
   descriptionOf,
   intersectionsOf,
-  isRetired,
-  VACANT,
-} from '../../../../protocol/cluster/roster.ts';
-import { buildAcknowledgementRecord } from '../../../../protocol/district/log/preempt-clear.ts';
+} from '../../../../protocol/district/log/roster.ts';
 import { shiftMaximumGreens } from '../../../../simulation/scenarios/maintenance.ts';
 import { receivedFrom } from '../../machine-runner.ts';
 import {

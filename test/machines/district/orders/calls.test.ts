@@ -10,7 +10,7 @@ import {
   applyReport,
   type CountedCall,
 } from '../../../../machines/district/orders/counted-calls.ts';
-import type { Command } from '../../../../protocol/cluster/log-commands.ts';
+import type { Command } from '../../../../protocol/district/log/log-commands.ts';
 
 const command = {
   kind: 'preempt.call',

@@ -10,7 +10,7 @@ import {
   validateCommand,
 } from '../../../../machines/district/replicated-state/apply-command.ts';
 import type { Emitted } from '../../../../protocol/cluster/event.ts';
-import type { Command, State } from '../../../../protocol/cluster/log-commands.ts';
+import type { Command, State } from '../../../../protocol/district/log/log-commands.ts';
 import type { Order } from '../../../../protocol/district/log/operator-orders.ts';
 import { MachineRunner } from '../../machine-runner.ts';
 import { crossroads } from '../../signals/signal-control/two-stage-intersection.ts';

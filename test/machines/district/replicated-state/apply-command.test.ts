@@ -10,8 +10,8 @@ import {
   type Command,
   PREEMPTIONS_MAX,
   type State,
-} from '../../../../protocol/cluster/log-commands.ts';
-import { intersectionsOf } from '../../../../protocol/cluster/roster.ts';
+} from '../../../../protocol/district/log/log-commands.ts';
+import { intersectionsOf } from '../../../../protocol/district/log/roster.ts';
 import { collectGarbage } from '../../../collect-garbage.ts';
 import { crossroad } from '../../../e2e/crossroads.ts';
 import {

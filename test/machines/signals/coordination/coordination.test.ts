@@ -4,9 +4,9 @@ import { markPlanReleased } from '../../../../machines/district/commands/plan-id
 import { coordinationMachine } from '../../../../machines/signals/coordination/coordination.ts';
 import { selectNextPlan } from '../../../../machines/signals/coordination/plan-selection.ts';
 import type { Emitted } from '../../../../protocol/cluster/event.ts';
-import type { Command, Member } from '../../../../protocol/cluster/log-commands.ts';
 import { lan } from '../../../../protocol/cluster/timing.ts';
 import { checkPlan } from '../../../../protocol/district/check-intersection.ts';
+import type { Command, Member } from '../../../../protocol/district/log/log-commands.ts';
 import type { ConfiguredPlan, Plan } from '../../../../protocol/district/plan.ts';
 import { seeded } from '../../../transport/seeded-random.ts';
 import { anyIntersection } from '../../any-intersection.ts';

@@ -6,8 +6,8 @@ import {
 } from '../../../../machines/signals/coordination/cycle-and-splits.ts';
 import { estimateDelayS } from '../../../../machines/signals/coordination/delay-estimate.ts';
 import { selectNeededStages } from '../../../../machines/signals/coordination/plan-builder.ts';
-import type { State } from '../../../../protocol/cluster/log-commands.ts';
 import type { Group, Intersection } from '../../../../protocol/district/district.ts';
+import type { State } from '../../../../protocol/district/log/log-commands.ts';
 
 const group = (id: string, lanes: readonly string[], rest: Partial<Group> = {}): Group => ({
   id,

@@ -11,9 +11,9 @@ import {
   selectNeededStages,
 } from '../../../../machines/signals/coordination/plan-builder.ts';
 import { applyPlanChanges } from '../../../../machines/signals/coordination/plan-changes.ts';
-import type { State } from '../../../../protocol/cluster/log-commands.ts';
 import { checkPlan } from '../../../../protocol/district/check-intersection.ts';
 import type { Intersection } from '../../../../protocol/district/district.ts';
+import type { State } from '../../../../protocol/district/log/log-commands.ts';
 import type { IntersectionPlan, Plan } from '../../../../protocol/district/plan.ts';
 import { junction } from '../../../protocol/district/junction.ts';
 

@@ -4,8 +4,8 @@
  */
 import { describe, expect, test } from 'vitest';
 import { buildPlan } from '../../../../machines/signals/coordination/plan-builder.ts';
-import type { Member, State } from '../../../../protocol/cluster/log-commands.ts';
 import type { Group, Intersection, Link } from '../../../../protocol/district/district.ts';
+import type { Member, State } from '../../../../protocol/district/log/log-commands.ts';
 
 const stateOf = (members: Member[]): State => ({ voters: [], members });
 

@@ -5,9 +5,9 @@
 import { describe, expect, test } from 'vitest';
 import { buildPlan } from '../../../../machines/signals/coordination/plan-builder.ts';
 import { applyPlanChanges } from '../../../../machines/signals/coordination/plan-changes.ts';
-import type { Member } from '../../../../protocol/cluster/log-commands.ts';
 import { checkPlan, stageSecondsMin } from '../../../../protocol/district/check-intersection.ts';
 import type { Intersection } from '../../../../protocol/district/district.ts';
+import type { Member } from '../../../../protocol/district/log/log-commands.ts';
 import type { Plan } from '../../../../protocol/district/plan.ts';
 import { seeded } from '../../../transport/seeded-random.ts';
 import { anyIntersection } from '../../any-intersection.ts';

@@ -9,8 +9,8 @@ import {
   selectNextPlan,
 } from '../../../../machines/signals/coordination/plan-selection.ts';
 import type { Emitted } from '../../../../protocol/cluster/event.ts';
-import type { Command, Member, State } from '../../../../protocol/cluster/log-commands.ts';
 import { lan } from '../../../../protocol/cluster/timing.ts';
+import type { Command, Member, State } from '../../../../protocol/district/log/log-commands.ts';
 import type { ConfiguredPlan, Plan } from '../../../../protocol/district/plan.ts';
 import { seeded } from '../../../transport/seeded-random.ts';
 import { MachineRunner, only } from '../../machine-runner.ts';

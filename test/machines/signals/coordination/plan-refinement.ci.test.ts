@@ -17,10 +17,9 @@ import {
   findCycleGreens,
   listTimings,
 } from '../../../../machines/signals/signal-control/plans/existing-timing.ts';
-
-import type { Member } from '../../../../protocol/cluster/log-commands.ts';
 import { checkPlan } from '../../../../protocol/district/check-intersection.ts';
 import type { Group, Intersection, Link } from '../../../../protocol/district/district.ts';
+import type { Member } from '../../../../protocol/district/log/log-commands.ts';
 import type { Plan } from '../../../../protocol/district/plan.ts';
 import {
   adopt,

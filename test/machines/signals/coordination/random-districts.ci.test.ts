@@ -1,8 +1,8 @@
 /** Tests that every random district gets a valid plan. */
 import { describe, expect, test } from 'vitest';
 import { buildPlan } from '../../../../machines/signals/coordination/plan-builder.ts';
-import type { Member, State } from '../../../../protocol/cluster/log-commands.ts';
 import { checkPlan, stageSecondsMin } from '../../../../protocol/district/check-intersection.ts';
+import type { Member, State } from '../../../../protocol/district/log/log-commands.ts';
 import { seeded } from '../../../transport/seeded-random.ts';
 import { anyMembers } from '../../any-intersection.ts';
 

@@ -6,9 +6,9 @@ import {
   selectNeededStages,
   stagesOf,
 } from '../../../../machines/signals/coordination/plan-builder.ts';
-import type { State } from '../../../../protocol/cluster/log-commands.ts';
 import { checkPlan, stageSecondsMin } from '../../../../protocol/district/check-intersection.ts';
 import type { Stage } from '../../../../protocol/district/district.ts';
+import type { State } from '../../../../protocol/district/log/log-commands.ts';
 import { greenGroupsOf } from '../../../../protocol/district/queries.ts';
 import { seeded } from '../../../transport/seeded-random.ts';
 import { anyIntersection, anyMembers } from '../../any-intersection.ts';

@@ -5,9 +5,9 @@
 import { describe, expect, test } from 'vitest';
 import { coordinationMachine } from '../../../../machines/signals/coordination/coordination.ts';
 import { selectNextPlan } from '../../../../machines/signals/coordination/plan-selection.ts';
-import type { Command, State } from '../../../../protocol/cluster/log-commands.ts';
 import { lan } from '../../../../protocol/cluster/timing.ts';
 import { computePrecedence } from '../../../../protocol/district/calendar.ts';
+import type { Command, State } from '../../../../protocol/district/log/log-commands.ts';
 import type { ConfiguredPlan } from '../../../../protocol/district/plan.ts';
 import type { Timetable } from '../../../../protocol/district/plan-timetable.ts';
 import { resolveSchedule } from '../../../../protocol/district/schedule.ts';

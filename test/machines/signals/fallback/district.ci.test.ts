@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import { isFlashing, isGreen } from '../../../../protocol/cabinet/lamp.ts';
 import type { LampObservation } from '../../../../protocol/cabinet/lamp-safety-checker.ts';
-import type { Command } from '../../../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../../../protocol/district/district.ts';
+import type { Command } from '../../../../protocol/district/log/log-commands.ts';
 import { readDistrict } from '../../../../runtime/district/files/district-file.ts';
 import { createSimulation } from '../../../../simulation/district/simulation.ts';
 import type { LampChange } from '../../../../simulation/timing-check/rules-oracle.ts';

@@ -2,8 +2,8 @@
 import { describe, expect, test } from 'vitest';
 import { demandMachine } from '../../../../machines/signals/shared-intersection/demand.ts';
 import type { Emitted } from '../../../../protocol/cluster/event.ts';
-import type { Command } from '../../../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../../../protocol/district/district.ts';
+import type { Command } from '../../../../protocol/district/log/log-commands.ts';
 import { createDistrict } from '../../../../simulation/district/generated-district.ts';
 import { MachineRunner, only, sent } from '../../machine-runner.ts';
 import { isPlain } from '../../table.ts';

@@ -2,9 +2,10 @@
  * Fixtures for right-of-way tests: a shared intersection with one node for each of its four
  * approaches.
  */
-import type { Command, State } from '../../../../protocol/cluster/log-commands.ts';
+
 import { lan } from '../../../../protocol/cluster/timing.ts';
 import type { Intersection } from '../../../../protocol/district/district.ts';
+import type { Command, State } from '../../../../protocol/district/log/log-commands.ts';
 import type {
   Interval,
   RightOfWay,

@@ -12,7 +12,7 @@ import {
 } from '../../../../machines/signals/shared-intersection/grant.ts';
 import { computeNextGrant } from '../../../../machines/signals/shared-intersection/next-grant.ts';
 import { findBlockingNodes } from '../../../../machines/signals/shared-intersection/preemptions.ts';
-import type { State } from '../../../../protocol/cluster/log-commands.ts';
+import type { State } from '../../../../protocol/district/log/log-commands.ts';
 import {
   BOUND_MS,
   crossing,

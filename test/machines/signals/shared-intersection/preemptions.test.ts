@@ -7,7 +7,7 @@ import {
   selectPreemption,
   updateReceivedTimes,
 } from '../../../../machines/signals/shared-intersection/preemptions.ts';
-import type { Command, State } from '../../../../protocol/cluster/log-commands.ts';
+import type { Command, State } from '../../../../protocol/district/log/log-commands.ts';
 import { crossing, lastStage, replicatedState } from './four-node-intersection.ts';
 
 const RANKS: Record<string, { local?: number; remote?: number }> = {

@@ -13,8 +13,8 @@ import {
   type GrantRequests,
 } from '../../../../machines/signals/shared-intersection/next-grant.ts';
 import { scheduleMachine } from '../../../../machines/signals/shared-intersection/schedule.ts';
-import type { State } from '../../../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../../../protocol/district/district.ts';
+import type { State } from '../../../../protocol/district/log/log-commands.ts';
 import { MachineRunner, only } from '../../machine-runner.ts';
 import {
   committed,

@@ -4,7 +4,7 @@ import { apply } from '../../../../machines/district/replicated-state/apply-comm
 import { minLookaheadMs } from '../../../../machines/signals/shared-intersection/grant.ts';
 import { scheduleMachine } from '../../../../machines/signals/shared-intersection/schedule.ts';
 import type { Emitted } from '../../../../protocol/cluster/event.ts';
-import type { Command, State } from '../../../../protocol/cluster/log-commands.ts';
+import type { Command, State } from '../../../../protocol/district/log/log-commands.ts';
 import { MachineRunner, only } from '../../machine-runner.ts';
 import { isPlain } from '../../table.ts';
 import {

@@ -1,7 +1,7 @@
 /** Tests the status that the nodes of a shared intersection report to operators. */
 import { describe, expect, test } from 'vitest';
 import { witnessMachine } from '../../../../machines/signals/shared-intersection/witness.ts';
-import type { Command } from '../../../../protocol/cluster/log-commands.ts';
+import type { Command } from '../../../../protocol/district/log/log-commands.ts';
 import { createDistrict } from '../../../../simulation/district/generated-district.ts';
 import { MachineRunner, sent } from '../../machine-runner.ts';
 import { isPlain } from '../../table.ts';

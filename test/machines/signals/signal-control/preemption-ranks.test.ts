@@ -6,8 +6,8 @@ import {
   type Call,
   type CallEvent,
 } from '../../../../machines/signals/signal-control/stages/preemption-calls.ts';
-import type { Preemption } from '../../../../protocol/cluster/log-commands.ts';
 import type { Group, Intersection } from '../../../../protocol/district/district.ts';
+import type { Preemption } from '../../../../protocol/district/log/log-commands.ts';
 import { call, callTarget, inGreenOf, input, lastShow, pass } from './preemption-events.ts';
 import { crossroads } from './two-stage-intersection.ts';
 

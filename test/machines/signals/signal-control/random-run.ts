@@ -3,8 +3,9 @@
  * preemptions, transit calls, overrides and faults, and a part in which the waiting limit applies
  * throughout. Sensor outages, plan changes and transit calls occur in both.
  */
-import type { Command } from '../../../../protocol/cluster/log-commands.ts';
+
 import type { Control, Intersection } from '../../../../protocol/district/district.ts';
+import type { Command } from '../../../../protocol/district/log/log-commands.ts';
 import type { Order } from '../../../../protocol/district/log/operator-orders.ts';
 import type { Plan } from '../../../../protocol/district/plan.ts';
 import { TestBench } from '../../../../simulation/timing-check/test-bench.ts';

@@ -2,23 +2,19 @@
  * What the replicated state records about merges with other clusters of the district.
  * `machines/district/merge/merge.ts` contains the protocol and its safety argument.
  *
- * A record is a `merge.record` entry, or a `merge.step` (`../district/log/preempt-clear.ts`).
+ * A record is a `merge.record` entry, or a `merge.step` (`./preempt-clear.ts`).
  */
-import { GROUPS_MAX, idSchema, intersectionSchema } from '../district/district.ts';
-import { count, type Static, Type } from '../schema.ts';
-import { HISTORY_MAX, historyEntrySchema } from './audit.ts';
+
+import { HISTORY_MAX, historyEntrySchema } from '../../cluster/audit.ts';
+import { CLUSTERS_MAX, directionSchema, mergeFields } from '../../cluster/log-commands.ts';
+import { count, type Static, Type } from '../../schema.ts';
+import { GROUPS_MAX, idSchema, intersectionSchema } from '../district.ts';
 
 /** The subject of the alarm `mergeConflict`, which `greenwave acknowledge` takes. */
 export const MERGE_SUBJECT = 'merge';
-/** Number of other clusters that the replicated state remembers. */
-export const CLUSTERS_MAX = 64;
 
 const name = Type.String({ minLength: 1, maxLength: 64, pattern: '^(?!__proto__$)' });
-const group = Type.String({
-  minLength: 1,
-  maxLength: 64,
-  description: 'Name of the other cluster.',
-});
+const { group } = directionSchema.properties;
 const stateDigestSchema = Type.String({ pattern: '^[0-9a-f]{16}$' });
 
 /**
@@ -50,11 +46,6 @@ const receiptSchema = Type.Object(
 );
 export type Receipt = Static<typeof receiptSchema>;
 
-const directionSchema = Type.Object(
-  { group, yields: Type.Boolean() },
-  { description: 'The final decision whether this cluster yields to one whose name ranks lower.' },
-);
-
 const disputeSchema = Type.Object(
   {
     group,
@@ -80,8 +71,7 @@ const receiptsSchema = Type.Array(receiptSchema, { maxItems: CLUSTERS_MAX });
 
 export const mergesSchema = Type.Object(
   {
-    records: Type.Integer({ minimum: 0, description: 'Number of merge records so far.' }),
-    directions: Type.Array(directionSchema, { maxItems: CLUSTERS_MAX }),
+    ...mergeFields,
     receipts: receiptsSchema,
     disputes: Type.Array(disputeSchema),
     conflicts: Type.Array(Type.String(), {

@@ -1,7 +1,7 @@
 /** What `commandTable` in `log-commands.ts` states about each command. */
 
-import type { Static, TSchema } from '../schema.ts';
-import type { RequiredPermission } from './operator-limits.ts';
+import type { RequiredPermission } from '../../cluster/operator-limits.ts';
+import type { Static, TSchema } from '../../schema.ts';
 
 /**
  * The signature that a command needs if the district has an operator key:

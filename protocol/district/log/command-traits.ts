@@ -1,10 +1,10 @@
 /** Looks up what `commandTable` states about a command, by its decoded kind. */
 
-import { formatStoredText } from '../district/log/order-text.ts';
+import { findPermissionViolation, type OperatorLimits } from '../../cluster/operator-limits.ts';
 import type { CommandTraits, MemberFeature, SignatureRule } from './command-definition.ts';
 import { type Decoded, type DecodedKind, decodeCommand } from './decoded-command.ts';
 import { type Command, commandTable } from './log-commands.ts';
-import { findPermissionViolation, type OperatorLimits } from './operator-limits.ts';
+import { formatStoredText } from './order-text.ts';
 
 const TRAITS: { readonly [K in DecodedKind]: CommandTraits<Decoded<K>> } = {
   ...commandTable,

@@ -13,15 +13,15 @@
  * All of this is checked when a command is proposed, and never when it is applied.
  */
 
-import type { Intersection } from '../district/district.ts';
-import { DESCRIPTION_FEATURES } from '../district/log/description-features.ts';
-import { formatList } from '../list-text.ts';
+import { isOutdatedNode, REQUIRED_FEATURES } from '../../cluster/required-features.ts';
+import { isVacant } from '../../cluster/roster.ts';
+import { formatList } from '../../list-text.ts';
+import type { Intersection } from '../district.ts';
 import { CABINET_FEATURES, type CabinetNeed } from './command-definition.ts';
 import { listMemberFeatures, traitsOf } from './command-traits.ts';
 import { decodeCommand } from './decoded-command.ts';
+import { DESCRIPTION_FEATURES } from './description-features.ts';
 import type { Command, CommandRecord, Entry, Member, State } from './log-commands.ts';
-import { isOutdatedNode, listMissingFeatures, REQUIRED_FEATURES } from './required-features.ts';
-import { isVacant } from './roster.ts';
 
 export type NodeFeature = (typeof REQUIRED_FEATURES)[number] | CabinetNeed['feature'];
 
@@ -39,18 +39,6 @@ const NAMES_MAX = 20;
 /** Returns the ids of the outdated members, running or not. */
 export const listOutdatedNodes = ({ members }: State): string[] =>
   members.filter((member) => !isVacant(member) && isOutdatedNode(member)).map(({ node }) => node);
-
-export const OUTDATED_REMEDY =
-  'upgrade to Greenwave 0.11.0 or later; another implementation must list the features, as docs/reference/protocol.md describes';
-
-/** Returns the reason to refuse the admission of an outdated node. */
-export const findMissingFeatures = (joining: Member): string[] => {
-  const missing = listMissingFeatures(joining);
-  if (missing.length === 0) return [];
-  return [
-    `${joining.node} lacks required features (${formatList(missing, NAMES_MAX)}): ${OUTDATED_REMEDY}`,
-  ];
-};
 
 const lacks = (member: Member, feature: string) =>
   !isVacant(member) && !member.features?.includes(feature);

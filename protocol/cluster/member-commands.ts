@@ -1,0 +1,44 @@
+/** The commands in the log of an application's cluster, and the state that they produce. */
+import { count, type Static, Type } from '../schema.ts';
+import {
+  type CommandOf,
+  clusterCommands,
+  createCommandSchema,
+  stateFields,
+} from './log-commands.ts';
+import { actorStateSchema, receiptSchema } from './replicated-actor.ts';
+
+export const memberCommands = {
+  ...clusterCommands,
+  /**
+   * Stores the next state of an application's replicated actor as JSON `text`, unless it is unchanged,
+   * and `receipts` for the events that have led to it. Only the leader of `term` appends it. It never
+   * occurs in a district, or in the cluster of a `clusterMember`.
+   */
+  'actor.commit': Type.Object({
+    term: count,
+    text: Type.Optional(Type.String()),
+    receipts: Type.Array(receiptSchema),
+  }),
+} as const;
+export type MemberCommand = CommandOf<typeof memberCommands>;
+
+/**
+ * What a member accepts in an entry. A leader of 0.11.0 or earlier also appends a district's commands,
+ * such as `registers.begin`. A follower that rejected one would block its own log, so any other kind
+ * is valid here, and has no effect.
+ */
+export const memberCommandSchema = Type.Union([
+  createCommandSchema(memberCommands),
+  Type.Object({
+    kind: Type.String({
+      pattern: `^(?!(${Object.keys(memberCommands).join('|').replaceAll('.', '\\.')})$)`,
+    }),
+  }),
+]);
+
+export const memberStateSchema = Type.Object({
+  ...stateFields,
+  actor: Type.Optional(actorStateSchema),
+});
+export type MemberState = Static<typeof memberStateSchema>;
