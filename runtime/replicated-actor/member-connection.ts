@@ -46,13 +46,19 @@ export const connect = (
   role.start();
   let node: GreenwaveNode | undefined;
   let isClosed = false;
+  /** The first commit index that the latest leader has sent. It covers all that preceded this run. */
+  let first = { term: 0, commit: 0 };
   const watch = (event: BusEvent) => {
     if (event.type === 'replica.forward') listeners.onBatch(event.batch);
+    const isFromLeader =
+      event.type === 'replica.prepare' ||
+      (event.type === 'detector.beat' && event.leader === event.from);
+    if (isFromLeader && event.term > first.term) first = { term: event.term, commit: event.commit };
     if (event.type !== 'replica.committed' && event.type !== 'replica.restored') return;
     const replica = node && readReplica(node.getSnapshot);
     if (!replica?.state.actor || replica.leader === null) return;
-    // Until an entry of the leader's term is committed, the state may be far in the past.
-    if (termAt(replica.log, replica.commit) === replica.term)
+    // Until both hold, the state may be older than one that this member showed before its restart.
+    if (termAt(replica.log, replica.commit) === replica.term && replica.commit >= first.commit)
       listeners.onCommitted(replica.state.actor, replica.term);
   };
   const onCreated = (created: GreenwaveNode) => {

@@ -2356,7 +2356,7 @@ given('a node; genesis.formed; replica.prepare, commit 1, entries 1 term.open 1 
   detector.beat, commit 3, from c, index 3, leader c, store sc, t → stays
   detector.beat, commit 3, from c, index 3, leader c, store sc, t (2) → stays
     says replica.appended {index: 3, term: 2, matched: 1, commit: 1}
-    says wire.send {to: c, message: replica.nack {term: 3, index: 1}}
+    says wire.send {to: c, message: replica.nack {term: 3, index: 2}}
     term = 3; leader = c; matched = 1; nackedAt = 0
   detector.beat, from c, leader c, store sc, term 3 → stays
     says replica.appended {index: 3, term: 2, matched: 1, commit: 1}

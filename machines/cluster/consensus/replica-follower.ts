@@ -71,19 +71,18 @@ export const appendEntries = (
   }
   const firstNew = entries.findIndex((entry, k) => termAt(log, prevIndex + 1 + k) !== entry.term);
   const matched = Math.max(following.matched, prevIndex + entries.length);
-  const accepted = { ...following, matched };
-  const backlog = reportBacklog(following, event);
-  if (firstNew < 0) {
-    const acks = entries.length > 0 ? buildAcks(accepted) : [];
-    return commitMatched(accepted, event.commit, [...acks, ...backlog]);
-  }
   const from = prevIndex + 1 + firstNew;
-  if (from <= following.matched) return refuseReplacement(following, event.from, from);
-  const replaced = replaceAfter(log, from - 1, entries.slice(firstNew));
-  // These entries may have filled a gap in the log. Reset the rate limit on retransmission
-  // requests, so that any further missing entries can be requested immediately.
-  const written = writeFrom({ ...accepted, log: replaced, nackedAt: null }, from);
-  const committed = commitMatched(written.next, event.commit, [...written.emits, ...backlog]);
+  if (firstNew >= 0 && from <= following.matched)
+    return refuseReplacement(following, event.from, from);
+  // Only progress lifts the rate limit on requests, so a duplicate batch starts no second transfer.
+  const accepted =
+    matched > following.matched ? { ...following, matched, nackedAt: null } : following;
+  const stored =
+    firstNew < 0
+      ? { next: accepted, emits: entries.length > 0 ? buildAcks(accepted) : [] }
+      : writeFrom({ ...accepted, log: replaceAfter(log, from - 1, entries.slice(firstNew)) }, from);
+  const backlog = reportBacklog(following, event);
+  const committed = commitMatched(stored.next, event.commit, [...stored.emits, ...backlog]);
   if (!event.hasMore) return committed;
   const requested = requestMissing(committed.next, matched, event.at);
   return { next: requested.next, emits: [...committed.emits, ...requested.emits] };
@@ -164,7 +163,7 @@ export const handleLeaderHeartbeat = (
   if (isFromOtherLeader(replica, event) || event.leader !== event.from) return unchanged(replica);
   const following = followLeader(replica, event.term, event.from);
   const committed = commitMatched(following, event.commit, []);
-  const { matched, log, awaited, timing } = committed.next;
+  const { matched, log, awaited, timing, nackedAt } = committed.next;
   if (matched >= event.index) {
     // A leader soon commits an entry of its own term. If its committed log keeps ending at an older
     // entry of ours, the logs have forked, which the leader's last entry will show.
@@ -174,7 +173,10 @@ export const handleLeaderHeartbeat = (
       return { ...committed, next: { ...committed.next, awaited: { term, at } } };
     if (at - awaited.at < 2 * timing.heartbeatTimeoutMs) return committed;
   }
-  const known = Math.max(0, Math.min(matched, event.index - 1));
+  // As with Raft's `nextIndex`, the first request assumes that the whole log matches. A node that has
+  // restarted then fetches no entry that it has stored.
+  const assumed = nackedAt === null ? lastIndexOf(log) : matched;
+  const known = Math.max(0, Math.min(assumed, event.index - 1));
   const requested = requestMissing(committed.next, known, event.at);
   return { next: requested.next, emits: [...committed.emits, ...requested.emits] };
 };

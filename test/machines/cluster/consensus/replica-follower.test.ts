@@ -125,8 +125,33 @@ describe('a follower', () => {
       proves: 'never commits beyond the prefix that matches the leader’s log (section 5.3)',
       given: [...REPLICATED, elected('c', 2)],
       when: beat('c', 2, { leader: 'c', index: 4, commit: 3 }),
-      emits: [nacked('c', 0)],
+      emits: [nacked('c', 3)],
       context: { commit: 0 },
+    },
+    {
+      proves:
+        'requests the entries after its matching prefix if its first request made no progress',
+      given: [
+        ...REPLICATED,
+        elected('c', 2),
+        beat('c', 2, { leader: 'c', index: 4 }),
+        prepare('c', 2, [2, 3], [entry(2, 'c')]),
+        timing.repairMs,
+      ],
+      when: beat('c', 2, { leader: 'c', index: 4 }),
+      emits: [nacked('c', 0)],
+    },
+    {
+      proves: 'immediately requests the next batch after one that it had already stored',
+      given: [...REPLICATED, elected('c', 2), prepare('c', 2, [2, 3])],
+      when: { ...prepare('c', 2, [0, 0], [one]), hasMore: true },
+      emits: [appended(3, 1, 1), acked('c', 2, 1), nacked('c', 1)],
+    },
+    {
+      proves: 'requests the next batch only once if a batch arrives twice',
+      given: [{ ...prepare('a', 1, [0, 0], [one]), hasMore: true }, written(1)],
+      when: { ...prepare('a', 1, [0, 0], [one]), hasMore: true },
+      emits: [acked('a', 1, 1)],
     },
     {
       proves: 'never commits beyond its last entry (section 5.3)',
