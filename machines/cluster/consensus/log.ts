@@ -71,6 +71,17 @@ export const dropThrough = (log: Log, index: number): Log => ({
   entries: log.entries.slice(index - log.offset),
 });
 
+const charsCache = new WeakMap<object, number>();
+
+/** Returns the length of an entry or a snapshot as JSON. */
+export const countChars = (value: object): number => {
+  const cached = charsCache.get(value);
+  if (cached !== undefined) return cached;
+  const { length } = JSON.stringify(value);
+  charsCache.set(value, length);
+  return length;
+};
+
 /** Returns the storage key of the entry at `index`. Keys sort in log order. */
 export const logKey = (index: number): string => `log/${String(index).padStart(12, '0')}`;
 /** Upper bound for key ranges: sorts after every log key. */

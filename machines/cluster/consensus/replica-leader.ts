@@ -29,7 +29,7 @@ import {
   findRefusalCode,
   findRepeatedAdmission,
 } from '../../district/proposals/leader-rules.ts';
-import { entriesAfter, type Log, lastIndexOf, termAt } from './log.ts';
+import { countChars, entriesAfter, type Log, lastIndexOf, termAt } from './log.ts';
 import {
   commitThrough,
   type Follower,
@@ -254,7 +254,7 @@ const batchAfter = (log: Log, index: number, charsMax: number): Entry[] => {
   if (entries.length <= 1) return entries;
   let chars = 0;
   const overflowIndex = entries.findIndex((entry, k) => {
-    chars += JSON.stringify(entry).length;
+    chars += countChars(entry);
     return k > 0 && chars > charsMax;
   });
   return overflowIndex < 0 ? entries : entries.slice(0, overflowIndex);

@@ -14,6 +14,7 @@ import {
   type TimedLog,
 } from '../../district/orders/call-entries.ts';
 import { apply } from '../../district/replicated-state/apply-command.ts';
+import { planCompaction } from './compaction.ts';
 import {
   dropThrough,
   entriesAfter,
@@ -26,14 +27,6 @@ import {
   replaceAfter,
   termAt,
 } from './log.ts';
-
-/** The log is compacted when this many entries have been committed since the last snapshot. */
-const COMPACTION_THRESHOLD = 256;
-/**
- * Number of log entries that are kept after compaction, so that slightly lagging followers can
- * catch up without a snapshot.
- */
-const TRAILING_ENTRIES = 128;
 
 export type { Snapshot, StoredLog };
 
@@ -223,13 +216,13 @@ export const commitThrough = (replica: Replica, index: number): Step => {
   return { next: compacted.next, emits: [...emits, ...compacted.emits] };
 };
 
+/** The committed entries need not be on this node's disk yet, because writes complete in order. */
 const compact = (replica: Replica): Step => {
   const { base, commit, log, state } = replica;
-  if (commit - base.index < COMPACTION_THRESHOLD || replica.durable < commit) {
-    return { next: replica, emits: [] };
-  }
+  const offset = planCompaction(log, base, commit);
+  if (offset === undefined) return { next: replica, emits: [] };
   const snapshot: Snapshot = { index: commit, term: termAt(log, commit) ?? log.offsetTerm, state };
-  const retained = dropThrough(log, Math.max(log.offset, commit - TRAILING_ENTRIES));
+  const retained = dropThrough(log, offset);
   const ticket = replica.ticket + 1;
   return {
     next: { ...replica, base: snapshot, log: retained, ticket },

@@ -1,14 +1,14 @@
-/** How a member of a replicated actor catches up after a restart. */
+/** How a member of a replicated actor catches up after a restart, and what its store holds. */
 import { expect, test } from 'vitest';
 import { assign, createMachine } from 'xstate';
 import { commit } from '../../../runtime/replicated-actor/replicate.ts';
 import { startReplicas } from './simulated-replicas.ts';
 
-/** Each entry fills a batch of a retransmission. */
-const counter = createMachine({
-  context: { count: 0, padding: 'x'.repeat(5000) },
-  on: { add: { actions: assign({ count: ({ context }) => context.count + 1 }) } },
-});
+const createCounter = (paddingChars: number) =>
+  createMachine({
+    context: { count: 0, padding: 'x'.repeat(paddingChars) },
+    on: { add: { actions: assign({ count: ({ context }) => context.count + 1 }) } },
+  });
 
 test.each([
   ['follower', 0],
@@ -18,7 +18,8 @@ test.each([
 ] as const)(
   'a restarted %s that missed %i commits is current a second after it has a leader, and shows no older state',
   async (role, missed) => {
-    const { cluster, other, ...members } = await startReplicas(counter);
+    // Each entry fills a batch of a retransmission.
+    const { cluster, other, ...members } = await startReplicas(createCounter(5000));
     const add = async (count: number) => {
       for (let k = 0; k < count; k += 1) await cluster.await(commit(other.actor, { type: 'add' }));
     };
@@ -36,3 +37,17 @@ test.each([
     expect([...shown]).toEqual([30 + missed]);
   },
 );
+
+test('a state of 100 kB keeps less than 2 MB in each store, and a member catches up from it', async () => {
+  const { cluster, leader, follower } = await startReplicas(createCounter(100_000));
+  cluster.crash(follower);
+  for (let k = 0; k < 40; k += 1) {
+    await cluster.await(commit(leader.actor, { type: 'add' }));
+    for (const disk of cluster.disks.values())
+      expect(JSON.stringify([...disk.copy().content]).length).toBeLessThan(2_000_000);
+  }
+  const { actor } = cluster.start(follower.id);
+  await cluster.run(10_000, () => actor.getSnapshot().replication.leader !== null);
+  await cluster.run(1000);
+  expect(actor.getSnapshot().context.count).toBe(40);
+});
