@@ -131,17 +131,19 @@ const compensateForStall = ({ peers }: Context, lateMs: number, now: number): Co
   );
 
 /**
- * Evaluates every peer whose deadline has passed, and stops monitoring the peers that have failed.
+ * Evaluates every peer whose deadline passed at least `graceMs` ago, and stops monitoring the peers
+ * that have failed.
  */
 const checkTimeouts = (
   context: Context,
   now: number,
+  graceMs: number,
 ): { readonly peers: Context['peers']; readonly outputs: readonly Emitted[] } => {
   let { peers } = context;
   const outputs: Emitted[] = [];
   for (const peer of sortedKeys(peers)) {
     const record = context.peers[peer] as MonitoredPeer;
-    if (nextDeadline(context.timing, record) > now) continue;
+    if (nextDeadline(context.timing, record) + graceMs > now) continue;
     const step = stepPeer(context, peer, {
       type: 'peer.silent',
       silenceMs: now - record.lastAt,
@@ -388,7 +390,7 @@ export const detectorSetup = setup({
       const wakes = scheduleNextCheck({ ...context, peers });
       for (const output of [...outputs, ...wakes]) enqueue.emit(output);
     }),
-    /** Checks for unresponsive peers, or extends their deadlines if this node has stalled. */
+    /** Checks for unresponsive peers, after extending their deadlines if this node has stalled. */
     checkTimeouts: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'clock.due');
       const { timing } = context;
@@ -398,9 +400,15 @@ export const detectorSetup = setup({
       // Fast path: usually no peer has timed out, because the peer with the earliest deadline has
       // sent a heartbeat since the timer was set.
       if (!isLate && next && next.atMs >= event.at + MIN_CHECK_DELAY_MS) return enqueue.emit(next);
+      // After a stall, a peer gets one more heartbeat interval. The next check may be late too, and
+      // then acts on those that have had it. Otherwise regular stalls would defer every check.
       const { peers, outputs } = isLate
-        ? { peers: compensateForStall(context, lateMs, event.at), outputs: [] }
-        : checkTimeouts(context, event.at);
+        ? checkTimeouts(
+            { ...context, peers: compensateForStall(context, lateMs, event.at) },
+            event.at,
+            timing.beatMs - MIN_CHECK_DELAY_MS,
+          )
+        : checkTimeouts(context, event.at, 0);
       if (peers !== context.peers) enqueue.assign({ peers, ...withRepetition(context, outputs) });
       for (const output of outputs) enqueue.emit(output);
       const soonestMs = event.at + (isLate ? timing.beatMs : MIN_CHECK_DELAY_MS);

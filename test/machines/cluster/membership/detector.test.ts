@@ -230,6 +230,29 @@ describe('a node whose event loop stalled', () => {
     const timeline = runWithHeartbeats(runner, [], 4000);
     expect(timeOf(timeline, 'detector.failed')).toBeLessThanOrEqual(heartbeatTimeoutMs);
   });
+
+  test.each([
+    [450, 250],
+    [450, 50],
+    [2000, 100],
+    [10_000, 300],
+  ])(
+    'for %i ms after every %i ms marks a silent peer as failed after T_hb of running time, and suspects no other',
+    (stallMs, runMs) => {
+      const runner = startMonitoring(['n2', 'n3']);
+      const emitted: Emitted[] = [];
+      for (let ranMs = 0; ranMs < heartbeatTimeoutMs; ranMs += runMs) {
+        runner.stall(stallMs);
+        // Timers fire before the heartbeats that have waited in the socket are read.
+        emitted.push(...runner.pass(0), ...runner.send(receivedFrom('n3', beat('n3'))));
+        emitted.push(...runner.pass(runMs));
+      }
+      expect(emitted.filter(({ type }) => /suspected|failed/.test(type))).toMatchObject([
+        { type: 'detector.suspected', peer: 'n2' },
+        { type: 'detector.failed', peer: 'n2' },
+      ]);
+    },
+  );
 });
 
 describe('the relay of an indirect probe', () => {
