@@ -112,11 +112,16 @@ export const memberChildren = {
     ...baseInput(node),
     ...(node.isObserver && { isObserver: true }),
   })),
-  election: child(electionMachine, (node) => ({ ...baseInput(node), stored: node.stored.vote })),
+  election: child(electionMachine, (node) => ({
+    ...baseInput(node),
+    stored: node.stored.vote,
+    ...(node.stored.isCopy && { isCopy: true }),
+  })),
   replica: child(replicaMachine, (node) => ({
     ...baseInput(node),
     incarnation: node.incarnation,
     stored: node.stored.log,
+    ...(node.stored.commit && { storedCommit: node.stored.commit }),
     planIds: node.filedPlans.map(({ id }) => id),
     isObserver: node.isObserver,
     ...(node.omitsHistory && { omitsHistory: true }),

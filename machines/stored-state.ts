@@ -2,6 +2,7 @@
 
 import type { Voter } from '../protocol/cluster/log-commands.ts';
 import type { ContractState } from '../protocol/cluster/timing-change.ts';
+import type { LogPosition } from './cluster/consensus/log.ts';
 import type { StoredLog } from './cluster/consensus/replica-state.ts';
 import type { StoredBallot } from './cluster/membership/genesis-ballot.ts';
 import type { StartupRecord } from './district/description/startup-status.ts';
@@ -26,6 +27,10 @@ export interface Stored extends StartupRecord {
   readonly contract: { readonly group: string; readonly contract: ContractState } | null;
   readonly vote: { readonly term: number; readonly votedFor: string | null };
   readonly log: StoredLog;
+  /** True if the store is a copy, which may lack votes and entries that the original has confirmed. */
+  readonly isCopy?: boolean;
+  /** The last entry that the node knew to be committed, if its host records that. */
+  readonly commit?: LogPosition | undefined;
   /** The remaining durations of the timed operator overrides. */
   readonly orders?: StoredCountdowns;
   readonly carried?: Carried;

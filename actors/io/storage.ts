@@ -10,6 +10,7 @@
  * time. The cluster then treats the node's vote like that of a crashed node.
  */
 import { fromCallback } from 'xstate';
+import type { LogPosition } from '../../machines/cluster/consensus/log.ts';
 import type { Stored } from '../../machines/stored-state.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
 import type { Deliver } from '../bus/bus.ts';
@@ -60,6 +61,18 @@ export interface Store {
    */
   reset(puts: (id: string) => Batch['puts'], done: () => void): void;
   /** Closes the store. */
+  close(): Promise<void>;
+}
+
+/** What a host remembers beside an open store, to limit the harm of a restored backup. */
+export interface StoreOrigin {
+  /** True if the store has been copied or restored, and not adopted since. */
+  readonly isCopy: boolean;
+  /** The last entry that the node knew to be committed. */
+  readonly commit?: LogPosition | undefined;
+  /** Makes the copy count as the original from the next start on. */
+  adopt(): void;
+  recordCommit(commit: LogPosition): void;
   close(): Promise<void>;
 }
 

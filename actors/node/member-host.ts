@@ -6,7 +6,7 @@
 import type { AnyActorRef } from 'xstate';
 import type { Clock } from '../bus/clock.ts';
 import type { GreenwaveNode, NodeOptions } from '../district/node/node-types.ts';
-import type { Store } from '../io/storage.ts';
+import type { Store, StoreOrigin } from '../io/storage.ts';
 import type { PreviousIncarnation } from './incarnations.ts';
 
 /** The clocks, the disk and the network of one member. */
@@ -14,6 +14,7 @@ export interface MemberHost {
   readonly clock: Clock;
   readonly wall: () => number;
   readonly openStore: (previous?: PreviousIncarnation) => Promise<Store>;
+  readonly openOrigin: () => StoreOrigin;
   readonly createNode: (options: NodeOptions) => GreenwaveNode;
 }
 

@@ -29,6 +29,11 @@ export const omitsHistory = optional(
   'True if the sender is an observer that needs the replicated state without its `history`. The recipient may ignore this.',
 );
 
+const isCopy = optional(
+  Type.Boolean(),
+  'True if the sender’s store is a copy that has not caught up with a leader. Its grant then counts only if all voters grant theirs.',
+);
+
 export const consensusMessages = {
   /**
    * Pre-vote request: checks whether the recipient would vote for the sender in `term`. A pre-vote
@@ -62,6 +67,7 @@ export const consensusMessages = {
       granted: required(Type.Boolean(), 'True if the sender would vote for the candidate.'),
       lastTerm,
       lastIndex,
+      isCopy,
     }),
   },
   /** RequestVote: a candidate requests votes (Raft, section 5.2). */
@@ -94,6 +100,7 @@ export const consensusMessages = {
       granted: required(Type.Boolean(), 'True if the sender votes for the candidate in this term.'),
       lastTerm,
       lastIndex,
+      isCopy,
     }),
   },
   /**

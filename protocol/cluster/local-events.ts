@@ -514,6 +514,8 @@ export const facts = {
   'detector.storeChanged': Type.Object({ peer, store: nameSchema, canWrite: Type.Boolean() }),
   /** The node has advanced to a new term. */
   'election.advanced': Type.Object({ term: count }),
+  /** The node's store is a copy, and now has the log of a leader. Its vote counts again. */
+  'election.caughtUp': readBy('the replicated actor', {}),
   /** `leader` was elected leader in `term`. */
   'election.elected': Type.Object({ leader: nameSchema, term: count }),
   /** The node no longer follows the leader of `term`, or no longer leads. `code` says why. */

@@ -7,7 +7,7 @@ import { type AnyActorRef, type InspectionEvent, type Observer, toObserver } fro
 import { realClock } from '../../actors/bus/clock.ts';
 import type { OpenLamps } from '../../actors/district/io/lamps.ts';
 import type { GreenwaveNode } from '../../actors/district/node/node.ts';
-import type { Store } from '../../actors/io/storage.ts';
+import type { Store, StoreOrigin } from '../../actors/io/storage.ts';
 import { createMember } from '../../actors/node/member.ts';
 import { replayLog } from '../../machines/cluster/consensus/stored-log.ts';
 import { ConfigError } from '../../protocol/assert.ts';
@@ -34,9 +34,11 @@ import {
 } from '../host/node-host.ts';
 import type { RunNodeOptions } from '../host/run-node-options.ts';
 import type { KeyOptions } from '../keys/keyring.ts';
+import { openStoreOrigin } from '../store/store-origin.ts';
 import { FaultWatch } from './fault-watch.ts';
 import { createMemberEvents } from './member-events.ts';
 import { applyMemberRules } from './member-rules.ts';
+import { keepOrigin, withOrigin } from './origin-keeper.ts';
 
 /** Keeps an application from becoming a voter of a district that has the same name. */
 const NAME_PREFIX = 'application-';
@@ -197,9 +199,16 @@ export const startMember = async (
   const isLeaving = () => left !== undefined;
   const faults = new FaultWatch(clock, (message) => isLeaving() || onError(message));
   let supervisor: AnyActorRef;
+  let origin: StoreOrigin | undefined;
+  const attachOrigin = (store: Store): Store => {
+    const hasOrigin = replication && data !== undefined && !store.isSubstitute;
+    origin = hasOrigin ? (system.openOrigin ?? openStoreOrigin)(data, store.id) : undefined;
+    return origin ? withOrigin(store, origin) : store;
+  };
   const started: Promise<RunningNode> = startNode(host, {
     create,
     configure: ({ store }) => ({
+      store: attachOrigin(store),
       lamps: noLamps,
       ...(replication && { founders: replication.founders }),
       // With a vote in memory, a restart would form a new cluster, which `data` is meant to prevent.
@@ -212,6 +221,7 @@ export const startMember = async (
     }),
     onCreated: (node, io) => {
       events.forgetPeers();
+      if (origin) keepOrigin(node, { store: io.store, origin, supervisor });
       options.onCreated?.(node);
       node.watch(events.forward);
       if (!isObserver)

@@ -6,6 +6,7 @@ import type { GreenwaveNode } from '../../actors/district/node/node.ts';
 import { readQuorumStatus } from '../../actors/node/roster-view.ts';
 import type { AlarmKind } from '../../protocol/alarm-table.ts';
 import type { Alarm, Explanation } from '../../protocol/alarms.ts';
+import { ORIGIN_FILE } from '../store/store-origin.ts';
 import type { Fault } from './fault-reports.ts';
 
 type Node = Pick<GreenwaveNode, 'id' | 'alarms' | 'getSnapshot'>;
@@ -17,6 +18,10 @@ const VOTER_ADVICE =
 const REPLICATED_ADVICE =
   'If the network works, start the missing voters with their ids and their data. Empty no ' +
   'directory, unless you give up the state of the replicated actor';
+const COPY_ADVICE =
+  'Its store is a copy or a restored backup, so its vote counts only if all voters run. If one ' +
+  `cannot return, stop this member and delete the file ${ORIGIN_FILE} in its directory, which may ` +
+  'lose acknowledged events';
 const PAUSE_ADVICE = 'Move synchronous work to a worker thread';
 
 /** The alarms that are passed on. `nodeLost` is not among them, because a departure raises it too. */
@@ -74,6 +79,7 @@ export const describeLeaderless = (
     `${id} has had no leader for ${Math.floor((now - sinceAt) / 1000)} s: ${reason}`,
     mergeBlocked?.reason,
     lacksMajority && (isReplicated ? REPLICATED_ADVICE : VOTER_ADVICE),
+    getSnapshot('election')?.context.isCopy && COPY_ADVICE,
     founders &&
       `A new cluster forms only once all ${founders} members run, and none has lost a store`,
   ];

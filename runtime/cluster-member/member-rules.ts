@@ -19,6 +19,9 @@ const REJOIN_WARNINGS = {
 const CONFLICT_ADVICE =
   'Its state is kept. Stop all members, decide which state to keep, and start the members ' +
   'that have the other one with empty directories';
+const LOSS_ADVICE =
+  'Its store is kept. To give up those entries and continue with the state of the others, start ' +
+  'this member with an empty directory';
 const OWNER = 'rejoin';
 
 interface Options extends Pick<IncarnationIo, 'store' | 'restart'> {
@@ -53,6 +56,11 @@ export const applyMemberRules = (node: GreenwaveNode, options: Options): void =>
     node.watch((event) => {
       if (event.type === 'merge.blocked')
         fail(`${node.id} has met a second cluster of its name, ${event.group}. ${CONFLICT_ADVICE}`);
+      if (event.type === 'replica.diverged')
+        fail(
+          `the log has forked: the leader lacks entries that ${node.id} knows to be committed, as ` +
+            `after a store was restored from a backup. ${LOSS_ADVICE}`,
+        );
       if (event.type === 'replica.forked')
         fail(`the log of ${node.id} has forked, as after a restored backup. ${CONFLICT_ADVICE}`);
     });

@@ -6,7 +6,7 @@
 
 import { realClock } from '../../actors/bus/clock.ts';
 import type { GreenwaveNode, NodeOptions } from '../../actors/district/node/node.ts';
-import type { Store } from '../../actors/io/storage.ts';
+import type { Store, StoreOrigin } from '../../actors/io/storage.ts';
 import type { NodeFactory, RestartOptions } from '../../actors/node/incarnations.ts';
 import type { TimerLag } from '../../platform/process-metrics.ts';
 import { createCause, HOST_CAUSE } from '../../protocol/alarms.ts';
@@ -42,6 +42,7 @@ export type CreateNode = (options: NodeOptions) => GreenwaveNode;
 /** The parts of a host that a simulation replaces. */
 export interface HostSystem extends Pick<NodeOptions, 'clock' | 'wall'> {
   readonly openStore?: OpenStore;
+  readonly openOrigin?: (directory: string, store: string) => StoreOrigin;
   readonly createNode?: CreateNode;
 }
 

@@ -12,11 +12,12 @@ import { runMember } from '../cluster-member/member-run.ts';
 import { readReplica } from '../departure/cluster-view.ts';
 import type { HostSystem } from '../host/node-host.ts';
 import type { FencingToken } from './fencing-token.ts';
+import { watchVote } from './vote-watch.ts';
 
 export interface MemberOptions extends ClusterMemberInput {
   /** The directory of this member's store. */
   readonly data: string;
-  /** How many members found the cluster. All of them must run at its first start. */
+  /** How many members found the cluster. All must run at its first start. It also sets the fewest voters. */
   readonly expect: number;
 }
 
@@ -25,6 +26,7 @@ interface Listeners {
   readonly onFollowing: (leader: string | null) => void;
   /** Called before `onLeading`, and possibly several times for one revision. */
   readonly onCommitted: (actor: ActorState, term: number) => void;
+  readonly onVoteChanged: (isVoter: boolean) => void;
   readonly onBatch: (batch: Batch) => void;
   readonly onFailed: (reason: string) => void;
 }
@@ -64,6 +66,7 @@ export const connect = (
   const onCreated = (created: GreenwaveNode) => {
     node = created;
     created.watch(watch);
+    watchVote(created, listeners.onVoteChanged);
   };
   const leave = runMember(
     JSON.stringify([cluster, id]),

@@ -155,7 +155,7 @@ export const replicate = <Machine extends AnyStateMachine>(
       }),
     };
     instances.set(self, instance);
-    return toSnapshot(snapshot, { leader: null, revision: 0 }, input);
+    return toSnapshot(snapshot, { leader: null, revision: 0, isVoter: false }, input);
   };
   const logic: ReplicatedLogic<AnyStateMachine> & Pick<AnyStateMachine, 'root'> = {
     // Inspectors draw the statechart from these two.

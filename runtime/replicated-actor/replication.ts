@@ -30,6 +30,11 @@ export interface ReplicationStatus {
   readonly leader: string | null;
   /** Grows with each commit. While it is 0, the snapshot is only the machine's initial one. */
   readonly revision: number;
+  /**
+   * True while this member votes, has caught up with a leader, and no voter is being replaced. After
+   * a restart or a replacement, the next member may stop once this is true.
+   */
+  readonly isVoter: boolean;
 }
 
 export interface Update {
@@ -66,6 +71,7 @@ export class Replication {
   #token: FencingToken = { cluster: '', term: 0 };
   #committed: ActorState | undefined;
   #leader: string | null = null;
+  #isVoter = false;
   /** Set by `primary` if the entry that is being reported is this member's. */
   #committedRunner: MachineRunner | undefined;
   #isFlushDue = false;
@@ -93,6 +99,7 @@ export class Replication {
         onLeading: (token) => this.#defer(() => this.#changeLeader(member.id, token)),
         onFollowing: (leader) => this.#defer(() => this.#changeLeader(leader)),
         onCommitted: (actor, term) => this.#defer(() => this.#recordCommit(actor, term)),
+        onVoteChanged: (isVoter) => this.#defer(() => this.#changeVote(isVoter)),
         onBatch: (batch) =>
           this.#defer(() => this.#primary.send({ type: 'batch.received', batch })),
         onFailed: (reason) => this.#defer(() => onFailed(new Error(reason))),
@@ -161,6 +168,12 @@ export class Replication {
     this.#primary.send({ type: 'leadership.began', term: token.term });
   }
 
+  #changeVote(isVoter: boolean): void {
+    if (isVoter === this.#isVoter) return;
+    this.#isVoter = isVoter;
+    this.#publish({});
+  }
+
   #recordCommit(actor: ActorState, term: number): void {
     const before = this.#committed;
     if (actor.revision <= (before?.revision ?? 0)) return;
@@ -182,7 +195,8 @@ export class Replication {
   }
 
   #publish(update: Omit<Update, 'replication'>): void {
-    const replication = { leader: this.#leader, revision: this.#committed?.revision ?? 0 };
+    const revision = this.#committed?.revision ?? 0;
+    const replication = { leader: this.#leader, revision, isVoter: this.#isVoter };
     this.#options.onUpdate({ ...update, replication });
   }
 

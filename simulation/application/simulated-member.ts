@@ -51,6 +51,7 @@ export const createMemberHost = ({
       const store = disk.open(loop.enqueue, () => {}, { wallMs: wall(), known });
       return hasData ? store : { ...store, isVolatile: true };
     },
+    openOrigin: () => disk.openOrigin(),
     createNode: ({ suspension: _, ...options }) =>
       createMember(
         { ...options, transport: withoutEchoes(transport), wall, decode: decodeOnce, seal },

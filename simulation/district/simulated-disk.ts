@@ -10,8 +10,8 @@ import {
   type SelectAdditions,
   toAdditionPuts,
 } from '../../actors/district/node/unstored-orders.ts';
-import type { Batch, Store } from '../../actors/io/storage.ts';
-import { LOG_END, logKey } from '../../machines/cluster/consensus/log.ts';
+import type { Batch, Store, StoreOrigin } from '../../actors/io/storage.ts';
+import { LOG_END, type LogPosition, logKey } from '../../machines/cluster/consensus/log.ts';
 import { type Stored, toStored } from '../../machines/stored-state.ts';
 import { nextIncarnation } from '../../protocol/cluster/incarnation.ts';
 import type { Entry } from '../../protocol/district/log/log-commands.ts';
@@ -88,6 +88,9 @@ export class Disk {
     batch: readonly PendingWrite[];
     timer: ReturnType<VirtualClock['setTimeout']>;
   } | null = null;
+  #commit: LogPosition | undefined;
+  /** True from a `restore` until the node adopts the store. A host cannot recognise every copy. */
+  isCopy = false;
   /** The factor by which write latency is multiplied. */
   slowness = 1;
   /** If set, the disk is full: no write completes, and each failed attempt calls this function. */
@@ -174,6 +177,20 @@ export class Disk {
     };
   }
 
+  openOrigin(): StoreOrigin {
+    return {
+      isCopy: this.isCopy,
+      commit: this.#commit,
+      adopt: () => {
+        this.isCopy = false;
+      },
+      recordCommit: (commit) => {
+        this.#commit = commit;
+      },
+      close: async () => {},
+    };
+  }
+
   /**
    * Records a process crash. Which of the unconfirmed writes survive the crash is decided later, by
    * the `settle` method.
@@ -209,6 +226,8 @@ export class Disk {
     this.#storeId = storeId;
     this.#incarnation = incarnation;
     this.#content = new Map(content);
+    this.#commit = undefined;
+    this.isCopy = true;
     this.#lastLogKey = this.#findLastLogKey();
   }
 
@@ -222,6 +241,8 @@ export class Disk {
 
   #startNewStore(): void {
     this.#content = new Map();
+    this.#commit = undefined;
+    this.isCopy = false;
     this.#lastLogKey = '';
     this.#storeId = this.#generateStoreId();
   }

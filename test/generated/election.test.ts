@@ -8,17 +8,18 @@ import { expect, test } from 'vitest';
 import { electionMachine } from '../../machines/cluster/consensus/election.ts';
 import { retold } from '../../xstate-tools/test-generator/table.ts';
 
+const timing = {
+  heartbeatTimeoutMs: 3000, electionTimeoutMs: 5000, beatMs: 320, suspicionPhi: 8,
+  acceptablePauseMs: 300, deviationFloorMs: 40, probeTimeoutMs: 500, leaderSilenceMs: 1200,
+  placeSpacingMs: 150, announceMs: 5000, joinAnnounceMs: 250, discoveryMs: 1200, settleMs: 2000,
+  retryMs: 600, repairMs: 200, leaseMs: 1000, clockDriftPpmMax: 1000, clockBoundMsMax: 200,
+  rightHorizonMs: 45000, sequenceLeadMs: 1000, timeSyncMs: 2000, startUpRedMs: 2000,
+};
+
 const starts = {
-  'a node': {
-    id: 'b', store: 'sb',
-    timing: {
-      heartbeatTimeoutMs: 3000, electionTimeoutMs: 5000, beatMs: 320, suspicionPhi: 8,
-      acceptablePauseMs: 300, deviationFloorMs: 40, probeTimeoutMs: 500, leaderSilenceMs: 1200,
-      placeSpacingMs: 150, announceMs: 5000, joinAnnounceMs: 250, discoveryMs: 1200, settleMs: 2000,
-      retryMs: 600, repairMs: 200, leaseMs: 1000, clockDriftPpmMax: 1000, clockBoundMsMax: 200,
-      rightHorizonMs: 45000, sequenceLeadMs: 1000, timeSyncMs: 2000, startUpRedMs: 2000,
-    },
-    stored: { term: 1, votedFor: null },
+  'a node': { id: 'b', store: 'sb', timing, stored: { term: 1, votedFor: null } },
+  'a node with a copied store': {
+    id: 'b', store: 'sb', timing, stored: { term: 1, votedFor: null }, isCopy: true,
   },
 };
 
@@ -107,6 +108,9 @@ const events = {
   'detector.beat, from c, index 1, leader b, store sc, term 2': {
     ...usual['detector.beat'], term: 2, store: 'sc', index: 1, leader: 'b', from: 'c',
   },
+  'detector.beat, from c, index 1, leader c, store sc': {
+    ...usual['detector.beat'], from: 'c', leader: 'c', store: 'sc', index: 1,
+  },
   'detector.beat, from c, leader b, store sc, term 2': {
     ...usual['detector.beat'], term: 2, store: 'sc', leader: 'b', from: 'c',
   },
@@ -123,6 +127,7 @@ const events = {
     ...usual['detector.beat'], term: 3, store: 'sc', from: 'c',
   },
   'detector.beat, index 1': { ...usual['detector.beat'], index: 1 },
+  'detector.beat, index 1, store other': { ...usual['detector.beat'], store: 'other', index: 1 },
   'detector.beat, index 1, term 2': { ...usual['detector.beat'], term: 2, index: 1 },
   'detector.beat, leader b': { ...usual['detector.beat'], leader: 'b' },
   'detector.beat, leader b, store other, term 2': {
@@ -209,6 +214,9 @@ const events = {
   'election.handover, term 9': { ...usual['election.handover'], term: 9 },
   'election.lean, from b, store sb': { ...usual['election.lean'], from: 'b', store: 'sb' },
   'election.lean, from c': { ...usual['election.lean'], from: 'c' },
+  'election.lean, from c, isCopy true, store sc': {
+    ...usual['election.lean'], store: 'sc', isCopy: true, from: 'c',
+  },
   'election.lean, from c, store sc': { ...usual['election.lean'], from: 'c', store: 'sc' },
   'election.lean, from c, store sc, term 3': {
     ...usual['election.lean'], from: 'c', term: 3, store: 'sc',
@@ -238,6 +246,7 @@ const events = {
   },
   'election.lean, granted false, term 1': { ...usual['election.lean'], term: 1, granted: false },
   'election.lean, granted false, term 3': { ...usual['election.lean'], term: 3, granted: false },
+  'election.lean, isCopy true': { ...usual['election.lean'], isCopy: true },
   'election.lean, lastIndex 1': { ...usual['election.lean'], lastIndex: 1 },
   'election.lean, lastIndex 1, term 3': { ...usual['election.lean'], term: 3, lastIndex: 1 },
   'election.lean, lastTerm 1': { ...usual['election.lean'], lastTerm: 1 },
@@ -513,6 +522,24 @@ given('a node', `
   detector.beat, no leader, term 2 → stays
 `);
 
+given('a node with a copied store', `
+  starts in follower.waiting
+    says election.advanced {term: 1}
+    stored = null; term = 1; votedFor = null; voters = []; formerVoters = []; leader = null;
+      lostLeader = null; lastTerm = 0; lastIndex = 0; attempt = 0; slowdown = 1; isOverdue = false;
+      granted = []; isUndecided = false; ticket = 0; pendingVote = null; rejectedPreVote = null;
+      followers = {}; isTransfer = false
+  election.poll → stays
+    says wire.send {to: a, message: election.lean {term: 2, store: sb, granted: true, lastTerm: 0,
+      lastIndex: 0, isCopy: true}}
+  election.poll, term 1 → stays
+    says wire.send {to: a, message: election.lean {term: 1, store: sb, granted: false, lastTerm: 0,
+      lastIndex: 0, isCopy: true}, refusal: termOutdated}
+  election.claim, term 0 → stays
+    says wire.send {to: a, message: election.vote {term: 1, store: sb, granted: false, lastTerm: 0,
+      lastIndex: 0, isCopy: true}, refusal: termOutdated}
+`);
+
 given('a node; replica.appended', `
   in follower.waiting
   election.claim → follower.leaderless
@@ -784,6 +811,33 @@ given('a node; detector.beat, from c, leader c, store sc', `
   replica.prepare, hasMore false → stays
 `);
 
+given('a node with a copied store; replica.appended', `
+  in follower.waiting
+  election.claim → follower.leaderless
+    says election.advanced {term: 2}
+    says wire.send {to: a, message: election.vote {term: 2, store: sb, granted: false, lastTerm: 0,
+      lastIndex: 1, isCopy: true}, refusal: logOutdated}
+    term = 2
+    place of follower.leaderless in 150 ms
+`);
+
+given('a node with a copied store; election.claim', `
+  in follower.voting
+  storage.written → follower.leaderless
+    says wire.send {to: a, message: election.vote {term: 2, store: sb, granted: true, lastTerm: 0,
+      lastIndex: 0, isCopy: true}}
+    attempt = 1; pendingVote = null
+    place of follower.leaderless in 300 ms
+`);
+
+given('a node with a copied store; detector.beat', `
+  in follower.following
+  election.poll → stays
+    says wire.send {to: a, message: election.lean {term: 1, store: sb, granted: false, lastTerm: 0,
+      lastIndex: 0, isCopy: true}, refusal: leaderAlive}
+    rejectedPreVote = {from: a, term: 2, lastTerm: 0, lastIndex: 0}
+`);
+
 given('a node; replica.appended; replica.configured', `
   in follower.leaderless
   election.claim → stays
@@ -922,6 +976,7 @@ given('a node; replica.configured; wait', `
   wait → follower.leaderless
     attempt = 1; isOverdue = true; granted = []
     place of follower.leaderless in 150 ms; no round of prospective
+  election.lean, isCopy true → stays; granted = [a, b]; copies = [a]
 `);
 
 given('a node; replica.configured, former a b c, voters a c; wait', `
@@ -949,9 +1004,82 @@ given('a node; replica.configured; election.claim', `
   election.claim → stays
 `);
 
+given('a node; replica.configured; replica.appended, commit 0, no hasUnflushed, index 2, matched 0, t', `
+  in follower.leaderless
+  detector.beat, term 2 → follower.following
+    says election.elected {leader: a, term: 2}
+    leader = a
+    leaderSilence of follower.following in 1200 ms; no place of follower.leaderless
+  election.poll, from c, lastIndex 3, lastTerm 1, term 4 → stays
+    says wire.send {to: c, message: election.lean {term: 2, store: sb, granted: false, lastTerm: 2,
+      lastIndex: 2}, refusal: logOutdated}
+  election.claim, from c, lastIndex 3, lastTerm 1, term 4 → stays
+    says election.advanced {term: 4}
+    says wire.send {to: c, message: election.vote {term: 4, store: sb, granted: false, lastTerm: 2,
+      lastIndex: 2}, refusal: logOutdated}
+    term = 4
+    place of follower.leaderless in 150 ms
+  election.poll, from c, lastIndex 2, lastTerm 1, term 4 → stays
+    says wire.send {to: c, message: election.lean {term: 2, store: sb, granted: false, lastTerm: 2,
+      lastIndex: 2}, refusal: logOutdated}
+  election.claim, from c, lastIndex 2, lastTerm 1, term 4 → stays
+    says election.advanced {term: 4}
+    says wire.send {to: c, message: election.vote {term: 4, store: sb, granted: false, lastTerm: 2,
+      lastIndex: 2}, refusal: logOutdated}
+    term = 4
+    place of follower.leaderless in 150 ms
+  election.poll, from c, lastIndex 1, lastTerm 2, term 4 → stays
+    says wire.send {to: c, message: election.lean {term: 2, store: sb, granted: false, lastTerm: 2,
+      lastIndex: 2}, refusal: logOutdated}
+  election.claim, from c, lastIndex 1, lastTerm 2, term 4 → stays
+    says election.advanced {term: 4}
+    says wire.send {to: c, message: election.vote {term: 4, store: sb, granted: false, lastTerm: 2,
+      lastIndex: 2}, refusal: logOutdated}
+    term = 4
+    place of follower.leaderless in 150 ms
+  election.poll, from c, lastIndex 2, lastTerm 2, term 4 → stays
+    says wire.send {to: c, message: election.lean {term: 4, store: sb, granted: true, lastTerm: 2,
+      lastIndex: 2}}
+  election.claim, from c, lastIndex 2, lastTerm 2, term 4 → follower.voting
+    says election.advanced {term: 4}
+    says storage.write {owner: election, ticket: 1, puts: [{key: vote, value: {term: 4, votedFor:
+      c}}], removes: []}
+    term = 4; votedFor = c; ticket = 1; pendingVote = {from: c, term: 4, lastTerm: 2, lastIndex: 2}
+    no place of follower.leaderless
+  election.poll, from c, lastIndex 1, lastTerm 3, term 4 → stays
+    says wire.send {to: c, message: election.lean {term: 4, store: sb, granted: true, lastTerm: 2,
+      lastIndex: 2}}
+  election.claim, from c, lastIndex 1, lastTerm 3, term 4 → follower.voting
+    says election.advanced {term: 4}
+    says storage.write {owner: election, ticket: 1, puts: [{key: vote, value: {term: 4, votedFor:
+      c}}], removes: []}
+    term = 4; votedFor = c; ticket = 1; pendingVote = {from: c, term: 4, lastTerm: 3, lastIndex: 1}
+    no place of follower.leaderless
+`);
+
 given('a node; replica.configured; detector.beat, term 2', `
   in follower.following
   election.handover, term 9 → stays
+`);
+
+given('a node with a copied store; replica.appended, term 1; detector.beat, index 1', `
+  in follower.following
+  detector.beat, index 1 → stays
+    says election.caughtUp
+    isCopy = false
+    leaderSilence of follower.following in 1200 ms
+  detector.beat, index 1, store other → stays
+    says election.caughtUp
+    isCopy = false
+    leaderSilence of follower.following in 1200 ms
+`);
+
+given('a node with a copied store; replica.appended, term 1; detector.beat, from c, index 1, leader c, store sc', `
+  in follower.following
+  detector.beat, from c, index 1, leader c, store sc → stays
+    says election.caughtUp
+    isCopy = false
+    leaderSilence of follower.following in 1200 ms
 `);
 
 given('a node; replica.appended; replica.configured; wait', `
@@ -1195,6 +1323,23 @@ given('a node; replica.configured; wait; election.lean; storage.written', `
     says clock.wake {id: election:quorum, atMs: 1350}
     leader = b; granted = [a, b]
     no voteRound of candidate.asking
+`);
+
+given('a node with a copied store; replica.configured; detector.beat; election.handover; replica.configured, voters a c', `
+  in candidate.writing
+  storage.written → candidate.asking
+    says wire.send {to: *, message: election.claim {term: 2, transfer: true, lastTerm: 0, lastIndex:
+      0}}
+    isTransfer = false
+    voteRound of candidate.asking in 300 ms
+`);
+
+given('a node with a copied store; replica.configured; detector.beat; election.handover; storage.written', `
+  in candidate.asking
+  election.vote, term 2 → stays; granted = [a, b]
+  election.vote, from c, store sc, term 2 → stays; granted = [b, c]
+  election.vote, lastTerm 1, term 2 → stays; granted = [a, b]
+  election.vote, lastIndex 1, term 2 → stays; granted = [a, b]
 `);
 
 given('a node; replica.appended; replica.configured; wait; election.lean, lastIndex 1; storage.written', `
@@ -1457,6 +1602,35 @@ given('a node; replica.configured; detector.beat, term 2; election.poll, from c,
     no voteRound of candidate.asking
 `);
 
+given('a node with a copied store; replica.configured; detector.beat; election.handover; replica.configured, voters a c; storage.written', `
+  in candidate.asking
+  election.vote, term 3 → follower.leaderless
+    says election.advanced {term: 3}
+    term = 3; votedFor = null
+    place of follower.leaderless in 450 ms; no voteRound of candidate.asking
+  wait → follower.leaderless
+    attempt = 1; isOverdue = true; isUndecided = true
+    place of follower.leaderless in 600 ms; no voteRound of candidate.asking
+`);
+
+given('a node with a copied store; replica.configured; detector.beat; election.handover; replica.diverged; storage.written', `
+  in candidate.asking
+  election.claim, term 3, transfer true → stays
+    says wire.send {to: a, message: election.vote {term: 2, store: sb, granted: false, lastTerm: 0,
+      lastIndex: 0, isCopy: true}, refusal: candidateStale}
+  election.claim, lastTerm 1, term 3 → stays
+    says wire.send {to: a, message: election.vote {term: 2, store: sb, granted: false, lastTerm: 0,
+      lastIndex: 0, isCopy: true}, refusal: candidateStale}
+  election.claim, lastIndex 1, term 3 → stays
+    says wire.send {to: a, message: election.vote {term: 2, store: sb, granted: false, lastTerm: 0,
+      lastIndex: 0, isCopy: true}, refusal: candidateStale}
+  election.lean, granted false, term 3 → stays
+  detector.beat, store other, term 2 → stays
+  detector.beat, index 1, term 2 → stays
+  replica.prepare, ordersInForce none, term 2 → stays
+  replica.prepare, hasMore false, term 2 → stays
+`);
+
 given('a node; replica.appended; replica.configured; wait; election.lean, lastIndex 1; storage.written; election.vote, lastIndex 1, term 2', `
   in leader
   election.claim, term 3 → follower.leaderless
@@ -1686,55 +1860,6 @@ given('a node; replica.configured; detector.beat, term 2; wait × 4; election.le
     place of follower.leaderless in 150 ms
 `);
 
-given('a node; replica.configured; replica.appended, commit 0, no hasUnflushed, index 2, matched 0, t', `
-  in follower.leaderless
-  election.poll, from c, lastIndex 3, lastTerm 1, term 4 → stays
-    says wire.send {to: c, message: election.lean {term: 2, store: sb, granted: false, lastTerm: 2,
-      lastIndex: 2}, refusal: logOutdated}
-  election.claim, from c, lastIndex 3, lastTerm 1, term 4 → stays
-    says election.advanced {term: 4}
-    says wire.send {to: c, message: election.vote {term: 4, store: sb, granted: false, lastTerm: 2,
-      lastIndex: 2}, refusal: logOutdated}
-    term = 4
-    place of follower.leaderless in 150 ms
-  election.poll, from c, lastIndex 2, lastTerm 1, term 4 → stays
-    says wire.send {to: c, message: election.lean {term: 2, store: sb, granted: false, lastTerm: 2,
-      lastIndex: 2}, refusal: logOutdated}
-  election.claim, from c, lastIndex 2, lastTerm 1, term 4 → stays
-    says election.advanced {term: 4}
-    says wire.send {to: c, message: election.vote {term: 4, store: sb, granted: false, lastTerm: 2,
-      lastIndex: 2}, refusal: logOutdated}
-    term = 4
-    place of follower.leaderless in 150 ms
-  election.poll, from c, lastIndex 1, lastTerm 2, term 4 → stays
-    says wire.send {to: c, message: election.lean {term: 2, store: sb, granted: false, lastTerm: 2,
-      lastIndex: 2}, refusal: logOutdated}
-  election.claim, from c, lastIndex 1, lastTerm 2, term 4 → stays
-    says election.advanced {term: 4}
-    says wire.send {to: c, message: election.vote {term: 4, store: sb, granted: false, lastTerm: 2,
-      lastIndex: 2}, refusal: logOutdated}
-    term = 4
-    place of follower.leaderless in 150 ms
-  election.poll, from c, lastIndex 2, lastTerm 2, term 4 → stays
-    says wire.send {to: c, message: election.lean {term: 4, store: sb, granted: true, lastTerm: 2,
-      lastIndex: 2}}
-  election.claim, from c, lastIndex 2, lastTerm 2, term 4 → follower.voting
-    says election.advanced {term: 4}
-    says storage.write {owner: election, ticket: 1, puts: [{key: vote, value: {term: 4, votedFor:
-      c}}], removes: []}
-    term = 4; votedFor = c; ticket = 1; pendingVote = {from: c, term: 4, lastTerm: 2, lastIndex: 2}
-    no place of follower.leaderless
-  election.poll, from c, lastIndex 1, lastTerm 3, term 4 → stays
-    says wire.send {to: c, message: election.lean {term: 4, store: sb, granted: true, lastTerm: 2,
-      lastIndex: 2}}
-  election.claim, from c, lastIndex 1, lastTerm 3, term 4 → follower.voting
-    says election.advanced {term: 4}
-    says storage.write {owner: election, ticket: 1, puts: [{key: vote, value: {term: 4, votedFor:
-      c}}], removes: []}
-    term = 4; votedFor = c; ticket = 1; pendingVote = {from: c, term: 4, lastTerm: 3, lastIndex: 1}
-    no place of follower.leaderless
-`);
-
 given('a node; replica.configured; replica.appended, commit 0, no hasUnflushed, index 2, matched 0, t; detector.beat, term 2; election.poll, from c, lastIndex 3, lastTerm 1, term 4', `
   in follower.following
   detector.suspected, no reason, no silenceMs → follower.leaderless
@@ -1891,6 +2016,16 @@ given('a node; replica.configured; wait; election.lean; storage.written; electio
     term = 3; votedFor = null; leader = null; granted = []
     place of follower.leaderless in 150 ms
   election.poll, term 3 → stays
+`);
+
+given('a node; replica.configured; wait; election.lean, isCopy true', `
+  in prospective
+  election.lean, from c, isCopy true, store sc → candidate.writing
+    says election.advanced {term: 2}
+    says storage.write {owner: election, ticket: 1, puts: [{key: vote, value: {term: 2, votedFor:
+      b}}], removes: []}
+    term = 2; votedFor = b; granted = []; ticket = 1; copies = [a, c]
+    no round of prospective
 `);
 
 given('a node; replica.configured, voters a b c', `

@@ -16,6 +16,7 @@ import {
   candidateRank,
   chooseSuccessor,
   type FollowerReport,
+  hasWon,
   isMajority,
   isUpToDate,
   isVoter,
@@ -36,6 +37,8 @@ export interface ElectionInput {
   readonly timing: Timing;
   /** Persisted vote: the term of the last vote and the candidate that received it. */
   readonly stored: { readonly term: number; readonly votedFor: string | null };
+  /** True if the store is a copy, which may lack votes and entries that the original has confirmed. */
+  readonly isCopy?: boolean;
 }
 
 export interface Context extends LogEnd {
@@ -78,6 +81,10 @@ export interface Context extends LogEnd {
   readonly resignedTerm?: number;
   /** The nodes that have led without entries that this node knows to be committed. */
   readonly staleLeaders?: readonly string[];
+  /** True while this node's store is a copy that has not caught up with a leader. */
+  readonly isCopy?: boolean;
+  /** The voters whose last grant came from such a copy. */
+  readonly copies?: readonly string[];
 }
 
 export type Events =
@@ -188,7 +195,7 @@ export const electionSetup = setup({
      */
     canCampaign: ({ context }) =>
       isVoter(context) || isVoter({ ...context, voters: context.formerVoters }),
-    hasMajority: ({ context }) => isMajority(context.granted.length, context),
+    hasMajority: ({ context }) => hasWon(context),
     isFromLeader: ({ context, event }) => {
       assertEvent(event, ['detector.beat', 'replica.prepare']);
       return (
@@ -203,6 +210,15 @@ export const electionSetup = setup({
     isFromCurrentLeader: ({ context, event }) => {
       assertEvent(event, ['detector.beat', 'replica.prepare']);
       return isFromCurrentLeader(context, event);
+    },
+    /** With an entry of the leader's term at its end, a log matches the leader's up to there. */
+    hasCopyCaughtUp: ({ context, event }) => {
+      assertEvent(event, 'detector.beat');
+      return (
+        context.isCopy === true &&
+        isFromCurrentLeader(context, event) &&
+        isUpToDate(context, { lastTerm: event.term, lastIndex: event.index })
+      );
     },
     /** True if the current leader's heartbeat shows that it has stepped down. */
     hasLeaderSteppedDown: ({ context, event }) => {
@@ -447,7 +463,14 @@ export const electionSetup = setup({
     }),
     recordGrant: assign(({ context, event }) => {
       assertEvent(event, ['election.lean', 'election.vote']);
-      return { granted: [...context.granted, event.from].sort() };
+      const others = context.copies?.filter((node) => node !== event.from);
+      const copies = event.isCopy ? [...(others ?? []), event.from].sort() : others;
+      return { granted: [...context.granted, event.from].sort(), ...(copies && { copies }) };
+    }),
+    adoptCopy: enqueueActions(({ context, enqueue }) => {
+      if (!context.isCopy) return;
+      enqueue.assign({ isCopy: false });
+      enqueue.emit({ type: 'election.caughtUp' });
     }),
     /** Starts persisting the vote. The vote is sent only after the write completes. */
     persistVote: enqueueActions(({ context, event, enqueue }) => {

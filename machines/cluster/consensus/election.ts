@@ -27,6 +27,9 @@
  *   jumps. In the first two cases it campaigns last, because a half-broken host could win again.
  * - A node that is known to lack committed entries (`lost-entries.ts`) gets no vote and is not
  *   followed, and its terms are ignored. Raft rules that out, unless a store is rolled back.
+ * - A store that the host knows to be a copy may have forgotten votes and entries. Its vote counts only
+ *   in a unanimous election, until it has a leader's log. It acknowledges entries as usual. That assumes
+ *   that a deposed leader has stepped down by the time a voter is stopped, restored and started.
  * - A stopping leader transfers leadership to a voter that has acknowledged all entries or, after a
  *   timeout, to the voter with the longest log. Under load, choosing by the latest heartbeats alone
  *   would pick a voter that lacks the last entries and cannot win. A leader that resigns does the
@@ -56,11 +59,12 @@ export type { Context, ElectionInput } from './election-setup.ts';
 export const electionMachine = electionSetup.createMachine({
   id: 'election',
   description: 'Raft leader election with PreVote, CheckQuorum and leadership transfer.',
-  context: ({ input: { id, store, timing, stored } }) => ({
+  context: ({ input: { id, store, timing, stored, isCopy } }) => ({
     id,
     store,
     timing,
     ...stored,
+    ...(isCopy && { isCopy }),
     voters: [],
     formerVoters: [],
     leader: null,
@@ -217,6 +221,13 @@ export const electionMachine = electionSetup.createMachine({
                 description: "The leader's heartbeat shows that it stepped down.",
                 guard: 'hasLeaderSteppedDown',
                 target: 'leaderless',
+              },
+              {
+                description: "A copied store has the leader's log: its vote counts again.",
+                guard: 'hasCopyCaughtUp',
+                target: 'following',
+                reenter: true,
+                actions: 'adoptCopy',
               },
               {
                 description: 'Leader heartbeat: resets the heartbeat timeout.',
@@ -406,7 +417,7 @@ export const electionMachine = electionSetup.createMachine({
     },
     leader: {
       description: 'Raft leader of the current term.',
-      entry: ['becomeLeader', 'scheduleQuorumCheck', 'resetBackoff'],
+      entry: ['adoptCopy', 'becomeLeader', 'scheduleQuorumCheck', 'resetBackoff'],
       exit: 'loseLeader',
       on: {
         'detector.beat': [

@@ -11,6 +11,12 @@ export interface Log {
   readonly entries: readonly Entry[];
 }
 
+/** Identifies an entry: logs that share it are equal up to it (Raft's Log Matching property). */
+export interface LogPosition {
+  readonly index: number;
+  readonly term: number;
+}
+
 export const lastIndexOf = (log: Log): number => log.offset + log.entries.length;
 
 export const lastTermOf = (log: Log): number => log.entries.at(-1)?.term ?? log.offsetTerm;

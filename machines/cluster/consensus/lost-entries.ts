@@ -29,10 +29,11 @@ import { type Replica, type Step, votersOf } from './replica-state.ts';
 const STALE_LEADERS_MAX = 16;
 
 /**
- * Returns the highest index that is known to be committed. A restart erases the commit index, but a
- * leader appends a voter change only after the previous one is committed.
+ * Returns the highest index that is known to be committed. A restart erases the commit index unless the
+ * host records it, but a leader appends a voter change only after the previous one is committed.
  */
-const findKnownCommit = ({ log, commit }: Replica): number => {
+const findKnownCommit = ({ log, commit: current, storedCommit = 0 }: Replica): number => {
+  const commit = Math.max(current, storedCommit);
   const last = lastVoterChangeOf(log);
   if (log.offset + last <= commit) return commit;
   const previous = log.entries.findLastIndex(
@@ -56,6 +57,18 @@ const conflictsWithCommitted = (
     return index < log.offset ? term > log.offsetTerm : term !== termAt(log, index);
   });
 };
+
+/** True if this node had committed the start of the sender's term under another leader. */
+const hasOtherLeader = (
+  { log, storedCommit = 0 }: Replica,
+  { from, term }: InboundMessageOf<'replica.prepare'>,
+): boolean =>
+  storedCommit > 0 &&
+  termAt(log, storedCommit) === term &&
+  log.entries.some(
+    ({ term: opened, command }) =>
+      opened === term && command.kind === 'term.open' && command.leader !== from,
+  );
 
 const isSoleVoter = (replica: Replica): boolean => {
   const [voter, ...others] = votersOf(replica).voters;
@@ -84,7 +97,8 @@ export const refuseStaleLeader = (
   const { id, isObserver, staleLeaders = [] } = replica;
   const { from, term } = event;
   const lost = findKnownCommit(replica);
-  if (isFromOtherLeader(replica, event) || !conflictsWithCommitted(replica, lost, event))
+  if (isFromOtherLeader(replica, event)) return undefined;
+  if (!conflictsWithCommitted(replica, lost, event) && !hasOtherLeader(replica, event))
     return undefined;
   const leaders = [...staleLeaders, from].slice(-STALE_LEADERS_MAX);
   const message = { type: 'replica.nack' as const, term, index: lost, lost, isMember: !isObserver };

@@ -43,6 +43,22 @@ export const ownVote = (self: VoterContext): string[] => (isVoter(self) ? [self.
 export const isMajority = (count: number, { voters }: Pick<VoterContext, 'voters'>): boolean =>
   count * 2 > voters.length;
 
+interface Round extends VoterContext {
+  readonly granted: readonly string[];
+  readonly isCopy?: boolean;
+  readonly copies?: readonly string[];
+}
+
+/**
+ * True if the grants elect the candidate. A copied store may have lost what made its majorities
+ * overlap, so it counts only if all voters agree that the candidate's log is the most recent.
+ */
+export const hasWon = (round: Round): boolean => {
+  const { id, granted, voters, isCopy, copies } = round;
+  const originals = granted.filter((node) => !(node === id ? isCopy : copies?.includes(node)));
+  return isMajority(originals.length, round) || granted.length >= Math.max(voters.length, 1);
+};
+
 /**
  * Raft's up-to-date check (section 5.4.1): the log with the higher last term wins, and on a tie the
  * longer log wins.
@@ -123,12 +139,19 @@ interface VoteResponse {
  * index, so that the candidate can see why it was rejected.
  */
 export const buildVoteResponse = (
-  voter: LogEnd & { readonly term: number; readonly store: string },
+  voter: LogEnd & { readonly term: number; readonly store: string; readonly isCopy?: boolean },
   { type, to, refusal, term = voter.term }: VoteResponse,
 ): Send => ({
   type: 'wire.send',
   to,
-  message: { type, term, store: voter.store, granted: !refusal, ...logEndOf(voter) },
+  message: {
+    type,
+    term,
+    store: voter.store,
+    granted: !refusal,
+    ...logEndOf(voter),
+    ...(voter.isCopy && { isCopy: true }),
+  },
   ...(refusal && { refusal }),
 });
 

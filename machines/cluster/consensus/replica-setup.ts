@@ -15,7 +15,7 @@ import { initialState } from '../../district/replicated-state/apply-command.ts';
 import { handleFollowerHeartbeat, resendAfter, resendUncommitted, sendChunk } from './catch-up.ts';
 import { receivePart } from './incoming-transfer.ts';
 import { assertReplicaStep } from './invariants.ts';
-import { lastIndexOf, termAt } from './log.ts';
+import { type LogPosition, lastIndexOf, termAt } from './log.ts';
 import {
   detectFork,
   forgetStaleLeader,
@@ -61,6 +61,8 @@ export interface ReplicaInput {
   readonly store: string;
   readonly timing: Timing;
   readonly stored: StoredLog;
+  /** The last entry that an earlier incarnation knew to be committed. */
+  readonly storedCommit?: LogPosition;
   /** Tells this start from that of a copy of the store. */
   readonly incarnation?: number;
   /** The plans that a proposed timetable may name. If absent, it may name any plan. */
@@ -83,7 +85,7 @@ export type Events =
   | Stamped<AppendRequest>;
 
 export const createInitialContext = (input: ReplicaInput): Replica => {
-  const { id, store, timing, stored, planIds, isObserver, incarnation } = input;
+  const { id, store, timing, stored, planIds, isObserver, incarnation, storedCommit } = input;
   const base = stored.base ?? { index: 0, term: 0, state: initialState([]) };
   const entries = stored.entries.slice(Math.max(0, base.index + 1 - stored.first));
   const log = { offset: base.index, offsetTerm: base.term, entries };
@@ -101,6 +103,10 @@ export const createInitialContext = (input: ReplicaInput): Replica => {
     log,
     state: base.state,
     commit: base.index,
+    ...(storedCommit &&
+      termAt(log, storedCommit.index) === storedCommit.term && {
+        storedCommit: storedCommit.index,
+      }),
     matched: base.index,
     durable: lastIndexOf(log),
     sent: lastIndexOf(log),

@@ -67,6 +67,8 @@ export interface Replica extends TimedLog {
   /** The replicated state after applying all entries up to `commit`. */
   readonly state: State;
   readonly commit: number;
+  /** The commit index of an earlier incarnation, if the host records it. */
+  readonly storedCommit?: number;
   /** Highest index up to which the local log is known to match the current leader's log. */
   readonly matched: number;
   /** Highest index persisted on the local disk. */

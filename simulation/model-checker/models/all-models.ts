@@ -6,8 +6,8 @@
 
 import type { Model } from '../model.ts';
 import { changeover } from './changeover.ts';
-import { electionModel, starElectionModel } from './election.ts';
-import { electorate, promotion } from './electorate.ts';
+import { electionModel, restoredElectionModel, starElectionModel } from './election.ts';
+import { durableElectorate, electorate, promotion } from './electorate.ts';
 import { genesisModel } from './genesis.ts';
 import { incidents } from './incidents.ts';
 import { lease } from './lease.ts';
@@ -95,6 +95,15 @@ const electionInStar = starElectionModel({
   termMax: 2,
   bounds: election.bounds,
   counts: { states: 235_892, transitions: 1_411_399, depth: 20 },
+});
+
+/** Checks that the vote of a restored store elects no leader that lacks a committed entry. */
+const electionRestored = restoredElectionModel({
+  name: 'election-restored',
+  title: 'three nodes of a replicated actor, one of them with a restored backup',
+  termMax: 3,
+  bounds: { crashes: 1, drops: 0, duplicates: 0, timeouts: 3, beats: 0, requests: 0, letters: 4 },
+  counts: { states: 18_033, transitions: 67_693, depth: 21 },
 });
 
 /**
@@ -376,6 +385,7 @@ export const models: readonly Model[] = [
   elections,
   electionOfFive,
   electionInStar,
+  electionRestored,
   replica,
   voters,
   votersAdded,
@@ -386,6 +396,7 @@ export const models: readonly Model[] = [
   incidents,
   lease,
   electorate,
+  durableElectorate,
   promotion,
   roster,
   rights,

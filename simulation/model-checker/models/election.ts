@@ -136,6 +136,48 @@ export const electionModel = ({ nodes, termMax, ...rest }: Options): Model => ({
 });
 
 /**
+ * Elections after a restore. Node a has led term 2 with the vote of b, and both had a committed entry
+ * of that term, which c lacks. Then b got an older backup, and the store of a was copied intact.
+ */
+export const restoredElectionModel = (options: Omit<Options, 'nodes'>): Model => {
+  const nodes = ['a', 'b', 'c'];
+  const model = electionModel({ ...options, nodes });
+  const lostTerm = FIRST_TERM + 1;
+  const termOf = (node: string) => (node === 'a' ? lostTerm : FIRST_TERM);
+  const leadersAreComplete = (transition: Transition) => {
+    const { node } = transition.after.local;
+    const isIncomplete = electsLeader(transition) && node !== 'a';
+    return isIncomplete ? `${node} is elected without a committed entry` : undefined;
+  };
+  return {
+    ...model,
+    setup: {
+      ...model.setup,
+      inputs: (node, disk) => ({
+        detector: createNodeInput(node),
+        election: { ...createNodeInput(node), stored: recover(disk).vote, isCopy: node !== 'c' },
+      }),
+      startEvents: (node, disk) =>
+        model.setup
+          .startEvents(node, disk)
+          .map((event) =>
+            event.type === 'replica.appended'
+              ? { ...event, index: termOf(node), term: termOf(node) }
+              : event,
+          ),
+    },
+    limits: [...model.limits, 'the stores of a and b are copies, and that of b is outdated'],
+    disks: (node) => ({ vote: { term: termOf(node), votedFor: node === 'a' ? node : null } }),
+    stepProperties: [...model.stepProperties, leadersAreComplete],
+    sometimes: {
+      'a leader is elected': electsLeader,
+      'a majority with a copy has granted a pre-vote, and does not suffice': ({ after }) =>
+        after.stateOf('election') === 'prospective' && electionOf(after)?.granted.length === 2,
+    },
+  };
+};
+
+/**
  * Raft needs a follower to monitor its leader, and to send it heartbeats for the quorum check. Any
  * other node must monitor and address all its peers, because no leader does that for it.
  */

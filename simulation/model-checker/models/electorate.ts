@@ -2,7 +2,7 @@
  * Timed models of the electorate machine, which manages the set of voters. The leader's peers fail
  * and recover at any time, and it removes or promotes a peer once its status has been stable for
  * `settleMs`. In `promotion`, a probed learner may stay silent, or respond without the committed
- * entries.
+ * entries. `electorate-durable` has the policy of a replicated actor, and the others that of a district.
  *
  * The replica is omitted: a voter change that the leader requests may take effect at any time, or
  * never. The untimed models check that such changes happen one at a time and preserve committed
@@ -14,6 +14,7 @@ import {
   decideNextChange,
   electorateMachine,
 } from '../../../machines/cluster/consensus/electorate.ts';
+import { createDurableVoters, type VoterPolicy } from '../../../machines/cluster/voter-policy.ts';
 import { valueAt } from '../../../machines/collections/immutable-map.ts';
 import type { BusEvent, Emitted } from '../../../protocol/cluster/event.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
@@ -122,6 +123,14 @@ const changesAreSafe = (transition: Transition): string | undefined => {
   return premature && `${premature.node} is promoted to voter before it has been up for settleMs`;
 };
 
+/** The floor of a replicated actor that expects five members, stated independently of its policy. */
+const DURABLE_VOTERS = 5;
+
+const votersKeepTheirFloor = (transition: Transition): string | undefined => {
+  const count = findVoterChange(transition)?.length ?? DURABLE_VOTERS;
+  return count < DURABLE_VOTERS ? `the voters shrink to ${count} of ${DURABLE_VOTERS}` : undefined;
+};
+
 const findPromotion = (transition: Transition): string | undefined => {
   const next = findVoterChange(transition);
   return next && without(next, electorateOf(transition.after).voters)[0]?.node;
@@ -184,6 +193,8 @@ interface Options {
   readonly sometimes?: Model['sometimes'];
   /** If true, a probed learner may stay silent or lack entries. */
   readonly hasSlowLearners?: boolean;
+  readonly voterPolicy?: VoterPolicy;
+  readonly furtherProperties?: Model['stepProperties'];
 }
 
 export const electorateModel = ({
@@ -191,6 +202,8 @@ export const electorateModel = ({
   voters = members,
   unstable,
   hasSlowLearners,
+  voterPolicy,
+  furtherProperties = [],
   ...rest
 }: Options): Model => {
   const state: State = {
@@ -206,7 +219,9 @@ export const electorateModel = ({
       ...(!hasSlowLearners && { environment: promptLearners }),
       machines: { electorate: electorateMachine },
       nodes: [LEADER],
-      inputs: (node) => ({ electorate: { id: node, store: storeOf(node), timing } }),
+      inputs: (node) => ({
+        electorate: { id: node, store: storeOf(node), timing, ...(voterPolicy && { voterPolicy }) },
+      }),
       startEvents: () => [
         { type: 'replica.restored', index: COMMIT_INDEX, term: 1, state },
         { type: 'replica.configured', voters: state.voters, index: 1 },
@@ -235,7 +250,7 @@ export const electorateModel = ({
         ? [...events, { type: 'replica.configured', voters: change.voters, index: 2 }]
         : events;
     },
-    stepProperties: [changesAreSafe, promotionsAreEarned],
+    stepProperties: [changesAreSafe, promotionsAreEarned, ...furtherProperties],
     // Disable the state-space reductions. This model has only one node, so analysing that node's
     // states would already explore the whole state space.
     reachabilityStepsMax: 0,
@@ -259,6 +274,26 @@ export const electorate = electorateModel({
     stalls: 1,
   },
   counts: { states: 74_272, transitions: 283_524, depth: 21 },
+});
+
+export const durableElectorate = electorateModel({
+  name: 'electorate-durable',
+  title: 'timed model of a replicated actor with five voters and a learner that fail and recover',
+  members: ['a', 'b', 'c', 'd', 'e', 'f'],
+  voters: ['a', 'b', 'c', 'd', 'e'],
+  unstable: ['b', 'c', 'f'],
+  voterPolicy: createDurableVoters(DURABLE_VOTERS),
+  furtherProperties: [votersKeepTheirFloor],
+  bounds: { crashes: 0, drops: 0, duplicates: 0, timeouts: 0, beats: 0, requests: 7, letters: 0 },
+  counts: { states: 3_755, transitions: 13_520, depth: 15 },
+  sometimes: {
+    ...removalsOccur,
+    'one of two failed voters is replaced': (transition) => {
+      const context = electorateOf(transition.after);
+      const next = findVoterChange(transition) ?? [];
+      return next.length < context.voters.length && next.some((one) => !isAlive(context, one));
+    },
+  },
 });
 
 export const promotion = electorateModel({

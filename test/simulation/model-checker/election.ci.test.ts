@@ -12,6 +12,15 @@ import { expectExhausted, modelOf } from './expect-exhausted.ts';
 test('all properties hold in every state with three nodes and one new term', () =>
   expectExhausted(modelOf('election')));
 
+test('the vote of a restored store elects no leader that lacks a committed entry', () =>
+  expectExhausted(modelOf('election-restored')));
+
+test('it does elect such a leader if the store is not recognised as a copy', () => {
+  const model = modelOf('election-restored');
+  const setup = { ...model.setup, inputs: modelOf('election').setup.inputs };
+  expect(explore(new StateSpace({ ...model, setup })).wrong).toContain('without a committed entry');
+});
+
 test('a violated property is reported with a shortest counterexample', () => {
   const model = modelOf('election');
   const noLeader: Model = {

@@ -17,6 +17,7 @@ test.each([
     'a learner is promoted only when it responds and has caught up, in order of age',
     models.promotion,
   ],
+  ['a replicated actor replaces its voters, and never has fewer', models.durableElectorate],
 ])('%s', (_, model) => {
   const space = new spaces.StateSpace(model);
   const { verdict, wrong, states, transitions, depth } = search.explore(space);
@@ -53,4 +54,14 @@ test.each([
   const { StateSpace } = (await load('cluster-state-space')) as typeof spaces;
   const { promotion } = (await load('models/electorate')) as typeof models;
   expect(explore(new StateSpace(promotion)).wrong).toContain(found);
+});
+
+test('the durable model finds a violation if a voter may be removed below the minimum', async () => {
+  const file = 'machines/cluster/consensus/electorate.ts';
+  const copy = copyOf({ file, replace: '>= voterPolicy.votersMin', by: '>= 1' });
+  const load = (name: string) => copy.load(`simulation/model-checker/${name}.ts`);
+  const { explore } = (await load('breadth-first-search')) as typeof search;
+  const { StateSpace } = (await load('cluster-state-space')) as typeof spaces;
+  const { durableElectorate } = (await load('models/electorate')) as typeof models;
+  expect(explore(new StateSpace(durableElectorate)).wrong).toContain('the voters shrink to 4');
 });

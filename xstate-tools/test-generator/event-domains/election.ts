@@ -137,6 +137,13 @@ const staleSide = [
   [...becomesLeader, leaderIsStale, move],
 ]);
 
+/** The grant of a copied store counts only if all voters grant theirs. */
+const copyGrants = [votersConfigured, wait, grantFrom('a', { ...preVoteResponse, isCopy: true })];
+const copiedStores = [
+  copyGrants,
+  [...copyGrants, grantFrom('c', { ...preVoteResponse, isCopy: true })],
+];
+
 const repeat = (count: number, move: Move): Move[] => Array.from({ length: count }, () => move);
 const otherCases: readonly Move[][] = [
   // A voter is a node with a particular store.
@@ -152,7 +159,10 @@ const otherCases: readonly Move[][] = [
 ];
 
 export const election: EventDomain = {
-  starts: { 'a node': { ...self, stored: { term: 1, votedFor: null } } },
+  starts: {
+    'a node': { ...self, stored: { term: 1, votedFor: null } },
+    'a node with a copied store': { ...self, stored: { term: 1, votedFor: null }, isCopy: true },
+  },
   values: {
     term: (context) => [termOf(context), termOf(context) + 1, Math.max(0, termOf(context) - 1)],
     'election.poll term': (context) => [termOf(context) + 1, termOf(context)],
@@ -183,6 +193,7 @@ export const election: EventDomain = {
     'detector.beat leader': ({ id }, { from }) => [from, id, undefined],
     'replica.diverged leaders': [['a'], []],
     'detector.beat cannotWrite': [undefined],
+    isCopy: [undefined],
     'detector.beat view': [undefined],
     'detector.beat commit': [0],
     'detector.beat index': (context) => [logEndOf(context)[1], logEndOf(context)[1] + 1],
@@ -237,6 +248,7 @@ export const election: EventDomain = {
     [votersConfigured, wait, preVoteGranted],
     [votersConfigured, wait, preVoteGranted, voteStored, wait],
     becomesLeader,
+    [...hasEntries, follows],
     [...becomesLeader, receive(heartbeat('a', 'b'))],
     [...becomesLeader, replaceOwnVoter('b', 'other'), receive(heartbeat('a', 'b')), wait],
     [...becomesLeader, replaceOwnVoter('z', 'sb'), receive(heartbeat('a', 'b')), wait],
@@ -260,6 +272,7 @@ export const election: EventDomain = {
     ...evenMajority,
     ...leadershipTransfers,
     ...staleSide,
+    ...copiedStores,
     ...otherCases,
   ],
 };

@@ -1,0 +1,55 @@
+/**
+ * Decides `replication.isVoter`, for which a rolling replacement waits before it stops the next member.
+ *
+ * A vote alone is not enough. A successor is promoted before its predecessor is removed, and one more
+ * stop between those two changes would end the majority for good. The number of voters is even for
+ * that long, so the member waits until a committed set is odd. Two voters cannot be replaced.
+ */
+import type { GreenwaveNode } from '../../actors/district/node/node.ts';
+import { termAt } from '../../machines/cluster/consensus/log.ts';
+import { isVoter } from '../../machines/cluster/consensus/quorum.ts';
+import { votersOf } from '../../machines/cluster/consensus/replica-state.ts';
+import type { BusEvent } from '../../protocol/cluster/event.ts';
+import { readReplica } from '../departure/cluster-view.ts';
+
+type Node = Pick<GreenwaveNode, 'watch' | 'getSnapshot'>;
+
+/** The events that can change the result. */
+const CAUSES = new Set<BusEvent['type']>([
+  'election.elected',
+  'election.lost',
+  'election.caughtUp',
+  'replica.committed',
+  'replica.restored',
+  'replica.configured',
+  'detector.storeChanged',
+]);
+
+const hasCurrentVote = ({ getSnapshot }: Node, leaderCommit: number): boolean => {
+  const [replica, election] = [readReplica(getSnapshot), getSnapshot('election')?.context];
+  if (!replica || !election?.leader || election.isCopy) return false;
+  if (getSnapshot('electorate')?.context.cannotWrite) return false;
+  const { id, store, log, commit } = replica;
+  const { voters, index } = votersOf(replica);
+  const isCurrent = commit >= leaderCommit && termAt(log, commit) === election.term;
+  const isSettled = index <= commit && (voters.length % 2 === 1 || voters.length === 2);
+  return isCurrent && isSettled && isVoter({ id, store, voters });
+};
+
+/** Calls `onChange` for one incarnation, first with false. */
+export const watchVote = (node: Node, onChange: (isVoter: boolean) => void): void => {
+  /** The commit index in the leader's message that made this member follow it. */
+  let leaderCommit = 0;
+  let last = false;
+  onChange(last);
+  node.watch((event: BusEvent) => {
+    if (event.type === 'replica.prepare' || event.type === 'detector.beat') {
+      const isFromLeader = event.type === 'replica.prepare' || event.leader === event.from;
+      if (isFromLeader && node.getSnapshot('election')?.context.leader !== event.from)
+        leaderCommit = Math.max(leaderCommit, event.commit);
+    } else if (CAUSES.has(event.type) && hasCurrentVote(node, leaderCommit) !== last) {
+      last = !last;
+      onChange(last);
+    }
+  });
+};
