@@ -2,13 +2,13 @@
  * The Raft log as immutable plain data: the entries that have not been compacted. Indices start at
  * 1 (Raft section 5.3). Index 0 with term 0 represents the cluster bootstrap.
  */
-import type { Entry } from '../../../protocol/district/log/log-commands.ts';
+import type { Command, Entry } from '../../../protocol/district/log/log-commands.ts';
 
-export interface Log {
+export interface Log<C = Command> {
   /** Index and term of the entry that precedes the first retained entry. */
   readonly offset: number;
   readonly offsetTerm: number;
-  readonly entries: readonly Entry[];
+  readonly entries: readonly { term: number; command: C }[];
 }
 
 /** Identifies an entry: logs that share it are equal up to it (Raft's Log Matching property). */

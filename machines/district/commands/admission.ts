@@ -1,13 +1,13 @@
 /** Adds a node to the roster, if its description agrees with that of the district. */
 
 import { formatProblemPath } from '../../../protocol/assert.ts';
-import { MEMBERS_MAX } from '../../../protocol/cluster/log-commands.ts';
-import { byNode, isRetired } from '../../../protocol/cluster/roster.ts';
+import { isRetired } from '../../../protocol/cluster/roster.ts';
 import { contractDifferences } from '../../../protocol/cluster/timing.ts';
 import { checkIntersection } from '../../../protocol/district/check-intersection.ts';
 import type { Member, State } from '../../../protocol/district/log/log-commands.ts';
 import { descriptionOf } from '../../../protocol/district/log/roster.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
+import { admitMember, validateAdmission } from '../../cluster/commands/roster.ts';
 import type { CommandHandlers } from './command-handler.ts';
 import { digestDescription } from './file-values.ts';
 
@@ -17,8 +17,7 @@ import { digestDescription } from './file-values.ts';
  */
 export const findRosterDifferences = (state: State, member: Member): string[] => {
   const { node, intersection } = member;
-  if (isRetired(state, member))
-    return [`${node} was retired; to add it again, start it with an empty data directory`];
+  if (isRetired(state, member)) return validateAdmission(state, member);
   const agreed = intersection && descriptionOf(state, intersection.id);
   if (!agreed) return [];
   if (!nodesOf(agreed).includes(node))
@@ -28,15 +27,11 @@ export const findRosterDifferences = (state: State, member: Member): string[] =>
   );
 };
 
-const validateAdmission = (state: State, joining: Member): string[] => {
+const validateRegistration = (state: State, joining: Member): string[] => {
   const { node, intersection } = joining;
-  const differences = findRosterDifferences(state, joining);
-  if (isRetired(state, joining)) return differences;
-  const problems: string[] = [];
+  const problems = validateAdmission(state, joining);
+  if (!intersection || isRetired(state, joining)) return problems;
   const former = state.members.find((member) => member.node === node);
-  if (!former && state.members.length >= MEMBERS_MAX)
-    problems.push('the district already has the maximum number of members');
-  if (!intersection) return problems;
   if (!nodesOf(intersection).includes(node)) {
     problems.push(`${intersection.id} is not served by ${node}`);
   }
@@ -45,7 +40,7 @@ const validateAdmission = (state: State, joining: Member): string[] => {
       `${node} serves ${former.intersection.id} in this district, not ${intersection.id}`,
     );
   }
-  problems.push(...differences);
+  problems.push(...findRosterDifferences(state, joining));
   for (const { path, message } of checkIntersection(intersection)) {
     problems.push(`${intersection.id}.${formatProblemPath(path)}: ${message}`);
   }
@@ -54,11 +49,8 @@ const validateAdmission = (state: State, joining: Member): string[] => {
 
 export const admissionHandlers: CommandHandlers<'member.admit'> = {
   'member.admit': {
-    validate: validateAdmission,
-    apply: (state, { kind: _, by: _by, requestId: _requestId, ...member }) => {
-      const others = state.members.filter(({ node }) => node !== member.node);
-      return { ...state, members: [...others, member].sort(byNode) };
-    },
+    validate: validateRegistration,
+    apply: admitMember,
     // A file is never a command. `file-values.ts` derives its value when a merge needs one.
     writes: {
       listTargets: () => [],

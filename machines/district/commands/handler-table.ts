@@ -1,6 +1,8 @@
 /** Lists the handler of every command. `merge/outcome/` applies `merge.record`, which needs them all. */
 
 import type { Decoded, DecodedKind } from '../../../protocol/district/log/decoded-command.ts';
+import { clusterHandlers } from '../../cluster/commands/cluster-commands.ts';
+import { applyActorCommit } from '../../cluster/member/state-machine.ts';
 import { admissionHandlers } from './admission.ts';
 import { callHandlers } from './calls.ts';
 import { changeoverHandlers } from './changeovers.ts';
@@ -8,11 +10,9 @@ import type { CommandHandler, CommandHandlers } from './command-handler.ts';
 import { contractHandlers } from './contract.ts';
 import { flashIntervalHandlers } from './flash-intervals.ts';
 import { changeHandlers } from './intersection-change.ts';
-import { leadershipHandlers } from './leadership.ts';
 import { mergeRecordHandlers } from './merge-records.ts';
 import { overrideHandlers } from './overrides.ts';
 import { planHandlers } from './plans.ts';
-import { actorHandlers } from './replicated-actor.ts';
 import { rightOfWayHandlers } from './right-of-way.ts';
 import { rosterHandlers } from './roster.ts';
 import { timetableHandlers } from './timetables.ts';
@@ -20,7 +20,10 @@ import { timetableHandlers } from './timetables.ts';
 type HandledKind = Exclude<DecodedKind, 'merge.record'>;
 
 const HANDLERS: CommandHandlers<HandledKind> = {
-  ...leadershipHandlers,
+  // What these two do to the registers is in `replicated-state/register-upgrade.ts`.
+  'term.open': { ...clusterHandlers['term.open'], writes: null },
+  'registers.begin': { validate: () => [], apply: (state) => state, writes: null },
+  'voters.change': { ...clusterHandlers['voters.change'], writes: null },
   ...admissionHandlers,
   ...rosterHandlers,
   ...changeHandlers,
@@ -33,7 +36,15 @@ const HANDLERS: CommandHandlers<HandledKind> = {
   ...rightOfWayHandlers,
   ...flashIntervalHandlers,
   ...mergeRecordHandlers,
-  ...actorHandlers,
+  // `greenwave recover` also replays the store of a replicated actor.
+  'actor.commit': {
+    validate: ({ members }) =>
+      members.some(({ intersection }) => intersection)
+        ? ['a district has no replicated actor']
+        : [],
+    apply: applyActorCommit,
+    writes: null,
+  },
 };
 
 export const handlerOf = <K extends HandledKind>({

@@ -13,9 +13,8 @@ import {
   type Receipt,
 } from '../../../protocol/district/log/merge-record.ts';
 import { ACKNOWLEDGEMENT_ID, MERGE_STEP_ID } from '../../../protocol/district/log/preempt-clear.ts';
+import { NO_MERGES, recordDirection } from '../../cluster/commands/cluster-commands.ts';
 import type { CommandHandlers } from './command-handler.ts';
-
-const NO_MERGES: Merges = { records: 0, directions: [], receipts: [], disputes: [], conflicts: [] };
 
 export const mergesOf = ({ merges }: Pick<State, 'merges'>): Merges => merges ?? NO_MERGES;
 
@@ -48,10 +47,8 @@ const disputeKeyOf = ({ group, description }: Dispute) => `${group} ${digestOf(d
 export const applyMergeRecord = (state: State, record: MergeRecord): State => {
   const { direction, receipts = [], disputes = [], conflicts = [], history } = record;
   const before = mergesOf(state);
-  const isFirst = direction && !before.directions.some(({ group }) => group === direction.group);
   const merges = {
-    records: before.records + 1,
-    directions: [...before.directions, ...(isFirst ? [direction] : [])].slice(-CLUSTERS_MAX),
+    ...recordDirection(before, direction),
     receipts: upsert(before.receipts, receipts, receiptKeyOf).slice(-CLUSTERS_MAX),
     disputes: upsert(before.disputes, disputes, disputeKeyOf),
     conflicts: [...before.conflicts, ...conflicts].slice(-HISTORY_MAX),

@@ -6,22 +6,22 @@
  * - Retiring a node leaves its intersection as it is, so that a replacement is held to the agreed
  *   description. If no other member serves the intersection, a placeholder holds the description.
  *
- * Joining is automatic, so the state remembers the stores of removed nodes and refuses them. The
- * same id joins again with an empty store. Right-of-way leases are irrevocable, and stay.
+ * Right-of-way leases are irrevocable, and stay. `machines/cluster/commands/roster.ts` has the rules
+ * that every cluster follows.
  */
 
-import { MEMBERS_MAX, type Voter } from '../../../protocol/cluster/log-commands.ts';
-import {
-  byNode,
-  isRetired,
-  isSameVoter,
-  isVacant,
-  VACANT,
-} from '../../../protocol/cluster/roster.ts';
+import type { Voter } from '../../../protocol/cluster/log-commands.ts';
+import { byNode, isSameVoter, VACANT } from '../../../protocol/cluster/roster.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { Member, Retirement, State } from '../../../protocol/district/log/log-commands.ts';
-import { listRetiring } from '../../../protocol/district/log/roster.ts';
+import { descriptionOf, listRetiring } from '../../../protocol/district/log/roster.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
+import {
+  retireStores,
+  validateDismissal,
+  validateRetirement,
+  withRetired,
+} from '../../cluster/commands/roster.ts';
 import type { Register } from '../registers/register-definition.ts';
 import {
   type KnownTarget,
@@ -64,17 +64,7 @@ const removeMembers = (
     members.push({ ...member, node: nodesOf(intersection)[0] ?? member.node, store: VACANT });
   }
   const next = withMembers(removed.reduce(unregister, state), members.sort(byNode));
-  // A node that has lost a disk may still have a vote under its earlier store.
-  const votes = state.voters.filter(({ node }) => removed.some((one) => one.node === node));
-  return withRetired(next, [...removed, ...votes]);
-};
-
-const withRetired = (state: State, added: readonly Voter[]): State => {
-  const retired = [...(state.retired ?? [])];
-  for (const { node, store } of added.filter((one) => !isVacant(one))) {
-    if (!retired.some((one) => isSameVoter(one, { node, store }))) retired.push({ node, store });
-  }
-  return { ...state, retired: retired.slice(-MEMBERS_MAX) };
+  return retireStores(next, removed);
 };
 
 /** Retires one store, which another cluster of the district has retired. */
@@ -83,25 +73,11 @@ const retireStore = (state: State, voter: Voter): State => {
   return withRetired(removeMembers(state, removed), [voter]);
 };
 
-/** Returns the nodes that can be retired. An initial voter may never have become a member. */
-export const listRetirableNodes = (state: State): string[] => {
-  const all = [...state.members, ...state.voters];
-  const current = all.filter((one) => !isVacant(one) && !isRetired(state, one));
-  return [...new Set(current.map(({ node }) => node))].sort();
-};
-
-const validateRetirement = (state: State, retire: Retirement): string[] => {
-  const nodes = listRetirableNodes(state);
-  const unknown = [
-    ...retire.nodes.filter((node) => !nodes.includes(node)),
-    ...retire.intersections.filter((id) => !state.members.some((m) => m.intersection?.id === id)),
-  ];
-  if (unknown.length > 0) return [`${unknown.join(', ')} is not on the roster`];
-  const removed = listRetiring(state, retire);
-  return state.members.every((member) => isVacant(member) || removed.includes(member))
-    ? ['the district would have no node left; to shut it down, stop its services']
-    : [];
-};
+const validateDistrictRetirement = (state: State, retire: Retirement): string[] =>
+  validateRetirement(state, retire.nodes, {
+    removed: listRetiring(state, retire),
+    unknown: retire.intersections.filter((id) => !descriptionOf(state, id)),
+  });
 
 const applyRetirement = (state: State, retire: Retirement): State => {
   const { nodes, intersections } = retire;
@@ -146,7 +122,7 @@ export const listRetiredOnlyIn = (state: State, other: State): KnownTarget[] => 
 
 export const rosterHandlers: CommandHandlers<'roster.retire' | 'member.dismiss'> = {
   'roster.retire': {
-    validate: (state, { retire }) => validateRetirement(state, retire),
+    validate: (state, { retire }) => validateDistrictRetirement(state, retire),
     apply: (state, { retire }) =>
       applyRetirement(retire.intersections.reduce(endDispute, state), retire),
     writes: {
@@ -161,8 +137,7 @@ export const rosterHandlers: CommandHandlers<'roster.retire' | 'member.dismiss'>
     },
   },
   'member.dismiss': {
-    validate: ({ members }, { node }) =>
-      members.some((member) => member.node === node) ? [] : [`${node} is not a member`],
+    validate: validateDismissal,
     // Overrides stay, because crews may still be working in the intersection.
     apply: (state, { node }) =>
       withMembers(

@@ -4,72 +4,61 @@
  * any node.
  */
 
+import { HISTORY_MAX, readAudit } from '../../../protocol/cluster/audit.ts';
 import type { Emitted, InboundMessage } from '../../../protocol/cluster/event.ts';
-import type { Voter } from '../../../protocol/cluster/log-commands.ts';
+import { formatStoredCommand } from '../../../protocol/district/log/command-traits.ts';
 import {
   type DecodedCommand,
   decodeCommand,
 } from '../../../protocol/district/log/decoded-command.ts';
 import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
-import { createLruCache } from '../../collections/lru-cache.ts';
+import { createInitialState } from '../../cluster/commands/cluster-commands.ts';
+import { isRefusal, memoiseApply, type Refusal } from '../../cluster/state-machine.ts';
 import { handlerOf } from '../commands/handler-table.ts';
 import { mergeIntoState } from '../merge/outcome/merged-state.ts';
-import type { Problems } from '../registers/register-definition.ts';
-import { recordInHistory } from './history.ts';
 import { recordInRegisters, type Transition } from './register-writes.ts';
 
-/** Maximum number of cached initial states, which the nodes of one process share. */
-const INITIAL_STATES_MAX = 16;
-const initialStateCache = createLruCache<State>(INITIAL_STATES_MAX);
+export const initialState = createInitialState<State>;
 
-/**
- * Returns the initial replicated state, before any log entry is applied. Equal voter lists yield
- * the same object, so that simulated nodes can share it.
- */
-export const initialState = (voters: readonly Voter[]): State =>
-  initialStateCache(JSON.stringify(voters), () => ({ voters: [...voters], members: [] }));
-
-interface Evaluation {
-  readonly problems: readonly string[];
-  readonly next: State;
-}
-
-/**
- * Caches the result of applying a command to a state. Keys are compared by identity, because
- * commands and states are immutable. The cache avoids repeated work: a leader applies a command that
- * it has just validated, and simulated nodes all apply the same commands to the same states.
- *
- * Both keys are weak. A state holds earlier commands in its registers, so an entry that held its
- * state strongly would keep every earlier state alive.
- */
-const evaluations = new WeakMap<State, WeakMap<Command, Evaluation>>();
-
-const runHandler = (state: State, command: DecodedCommand): State | Problems => {
+const runHandler = (state: State, command: DecodedCommand): State | Refusal => {
   if (command.kind === 'merge.record') return mergeIntoState(state, command);
   const handler = handlerOf(command);
   const problems = handler.validate(state, command);
   return problems.length > 0 ? { problems } : handler.apply(state, command);
 };
 
+/** Maximum length of the description of a command. */
+const TEXT_CHARS_MAX = 300;
+
+/**
+ * Keeps the most recent operator commands and their authors in the replicated state, where they
+ * survive log compaction. No decision depends on the history. Transit priority is omitted, because
+ * buses would displace all other commands within hours.
+ */
+const recordInHistory = (state: State, command: Command): State => {
+  if (!('by' in command) || command.kind === 'priority.call') return state;
+  const text = formatStoredCommand(command).slice(0, TEXT_CHARS_MAX);
+  // Stored states and the previous release record this kind, and not the decoded one.
+  const kind = 'acknowledges' in command ? 'alarm.acknowledge' : command.kind;
+  const earlier = (state.history ?? []).slice(1 - HISTORY_MAX);
+  return { ...state, history: [...earlier, { kind, text, by: readAudit(command.by) }] };
+};
+
 const record = (transition: Transition): State =>
   recordInHistory(recordInRegisters(transition), transition.command);
 
-const evaluate = (state: State, command: Command): Evaluation => {
-  const byCommand = evaluations.get(state) ?? new WeakMap<Command, Evaluation>();
-  const cached = byCommand.get(command);
-  if (cached) return cached;
+/** The `apply` of the district's state machine. */
+export const evaluate = memoiseApply<State, Command>((state, command) => {
   const decoded = decodeCommand(command);
   const after = runHandler(state, decoded);
-  const evaluation =
-    'problems' in after
-      ? { problems: after.problems, next: state }
-      : { problems: [], next: record({ before: state, command, decoded, after }) };
-  evaluations.set(state, byCommand.set(command, evaluation));
-  return evaluation;
-};
+  return isRefusal(after) ? after : record({ before: state, command, decoded, after });
+});
 
 /** Returns the state after applying `command`. An invalid command leaves the state unchanged. */
-export const apply = (state: State, command: Command): State => evaluate(state, command).next;
+export const apply = (state: State, command: Command): State => {
+  const result = evaluate(state, command);
+  return isRefusal(result) ? state : result;
+};
 
 /**
  * Returns the replicated state after an event on a node's bus. Only `replica.committed` and
@@ -85,5 +74,7 @@ export const applyEventToState = (state: State, event: Emitted | InboundMessage)
 /**
  * Returns the reasons why `command` cannot be applied to `state`, or an empty list if it is valid.
  */
-export const validateCommand = (state: State, command: Command): readonly string[] =>
-  evaluate(state, command).problems;
+export const validateCommand = (state: State, command: Command): readonly string[] => {
+  const result = evaluate(state, command);
+  return isRefusal(result) ? result.problems : [];
+};

@@ -3,7 +3,7 @@
  * nodes have lost their votes. `machines/district/commands/roster.ts` contains the rules.
  */
 
-import { listRetirableNodes } from '../../../machines/district/commands/roster.ts';
+import { listRetirableNodes } from '../../../machines/cluster/commands/roster.ts';
 import {
   apply,
   validateCommand,

@@ -1,6 +1,6 @@
 /** Implements the commands that create, list and revoke the keys of holders. */
 import { existsSync } from 'node:fs';
-import { listRetirableNodes } from '../../../../machines/district/commands/roster.ts';
+import { listRetirableNodes } from '../../../../machines/cluster/commands/roster.ts';
 import type { Holder } from '../../../../protocol/cluster/key-records.ts';
 import type { State } from '../../../../protocol/district/log/log-commands.ts';
 import { nodesOf } from '../../../../protocol/district/queries.ts';

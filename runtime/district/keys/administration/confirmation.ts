@@ -1,6 +1,6 @@
 /** Decides from their reports which nodes, lamp drivers and gateways have stored all key records. */
 
-import { listRetirableNodes } from '../../../../machines/district/commands/roster.ts';
+import { listRetirableNodes } from '../../../../machines/cluster/commands/roster.ts';
 import type { InboundMessageOf } from '../../../../protocol/cluster/event.ts';
 import type { State } from '../../../../protocol/district/log/log-commands.ts';
 import { intersectionsOf } from '../../../../protocol/district/log/roster.ts';
