@@ -5,10 +5,10 @@
  */
 
 import type { SnapshotFrom } from 'xstate';
-import type { AlarmOwner } from '../protocol/alarm-table.ts';
+import type { AlarmOwner } from '../protocol/district/alarm-table.ts';
 import type { StatusFieldName, StatusValues } from '../protocol/district/events/status-fields.ts';
-import type { AnyWatcher } from './district/alarms/watcher.ts';
-import { memberWatchers } from './district/alarms/watchers.ts';
+import type { AnyWatcher } from './cluster/alarms/watcher.ts';
+import { districtWatchers } from './district/alarms/watchers.ts';
 import { statusOf } from './district/description/startup.ts';
 import { findStoredEnd } from './district/replicated-state/log-replay.ts';
 import { memberChildren } from './member.ts';
@@ -126,7 +126,7 @@ export const nodeMachine: NodeMachine = createSupervisor({ ...startedFirst, ...n
 
 /** The watchers that raise a node's alarms. They receive each event in this order. */
 export const nodeWatchers: Readonly<Record<Exclude<AlarmOwner, 'host'>, AnyWatcher>> = {
-  ...memberWatchers,
+  ...districtWatchers,
   schedule: scheduleWatcher,
 };
 

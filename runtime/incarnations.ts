@@ -10,7 +10,7 @@ import {
   type NodeFactory,
   type PreviousIncarnation,
 } from '../actors/node/incarnations.ts';
-import type { AlarmKind } from '../protocol/alarm-table.ts';
+import type { ClusterAlarmKind } from '../protocol/cluster/alarm-rules.ts';
 import { newIncarnation, newStoreId } from './store/level-store.ts';
 import { isRetained, retainStore } from './store/retained-store.ts';
 import { isDirectoryStore, openLevelStore } from './store/store-opening.ts';
@@ -25,7 +25,10 @@ export type OpenStore = (previous?: PreviousIncarnation, repaired?: Store) => Pr
  * store on disk. Any other restart creates a new one.
  */
 export const createStoreOpener =
-  (data: string | undefined, report: (message: string, alarm?: AlarmKind) => void): OpenStore =>
+  (
+    data: string | undefined,
+    report: (message: string, alarm?: ClusterAlarmKind) => void,
+  ): OpenStore =>
   async (previous, repaired) => {
     const keepsStore = previous?.isRedescribed || previous?.group !== undefined;
     if (keepsStore && isRetained(previous.store)) return previous.store.reopen();

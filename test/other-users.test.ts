@@ -33,7 +33,7 @@ const SOCKETS = {
   ],
   'no data passes a port': [
     'cli/up/city/city-files.ts',
-    'runtime/io/io-program.ts',
+    'runtime/district/io/io-program.ts',
     'runtime/store/store-lock.ts',
   ],
   "exempt as another program's protocol": [

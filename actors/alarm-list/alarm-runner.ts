@@ -1,24 +1,30 @@
 /**
- * Runs the watchers of `machines/district/alarms`: it keeps their states, owns their timers, and
+ * Runs the watchers (`machines/cluster/alarms/watcher.ts`): it keeps their states, owns their timers, and
  * applies their changes to the node's list of alarms. It makes no decision of its own.
  */
 import {
   type AnyWatcher,
   type Change,
-  type NodeView,
-  type Observation,
+  type MemberView,
   stepWatcher,
-  type WatchedEvent,
-} from '../../machines/district/alarms/watcher.ts';
-import { alarmTable } from '../../protocol/alarm-table.ts';
+} from '../../machines/cluster/alarms/watcher.ts';
 import { createCause } from '../../protocol/alarms.ts';
+import type { AlarmRules } from '../../protocol/cluster/alarm-rules.ts';
+import type { TimestampedEvent } from '../bus/bus.ts';
 import type { Clock } from '../bus/clock.ts';
 import type { AlarmTracker } from './alarm-tracker.ts';
 
+/** The alarms of one kind of node. The watchers receive each event in their order. */
+export interface AlarmSet {
+  readonly watchers: Readonly<Record<string, AnyWatcher>>;
+  readonly rules: AlarmRules;
+}
+
 export class AlarmRunner {
+  readonly #rules: AlarmRules;
   readonly #tracker: AlarmTracker;
   readonly #clock: Clock;
-  readonly #node: NodeView;
+  readonly #node: MemberView;
   /** The watchers that handle each type of event. */
   readonly #routes = new Map<string, AnyWatcher[]>();
   readonly #states = new Map<AnyWatcher, unknown>();
@@ -26,27 +32,24 @@ export class AlarmRunner {
   readonly #timers = new Map<AnyWatcher | string, unknown>();
 
   constructor(
-    watchers: readonly AnyWatcher[],
+    { watchers, rules }: AlarmSet,
     tracker: AlarmTracker,
     clock: Clock,
-    node: NodeView,
+    node: MemberView,
   ) {
+    this.#rules = rules;
     this.#tracker = tracker;
     this.#clock = clock;
     this.#node = node;
-    for (const watcher of watchers) {
+    for (const watcher of Object.values(watchers)) {
       this.#states.set(watcher, watcher.initial);
       for (const type of Object.keys(watcher.on)) this.#routes.getOrInsert(type, []).push(watcher);
     }
   }
 
-  onEvent(event: WatchedEvent): void {
+  onEvent(event: TimestampedEvent): void {
     const receivers = this.#routes.get(event.type);
     if (receivers) for (const watcher of receivers) this.#step(watcher, event);
-  }
-
-  observe(observation: Observation): void {
-    this.onEvent({ ...observation, at: this.#clock.now() });
   }
 
   stop(): void {
@@ -54,7 +57,7 @@ export class AlarmRunner {
     this.#timers.clear();
   }
 
-  #step(watcher: AnyWatcher, event: WatchedEvent): void {
+  #step(watcher: AnyWatcher, event: TimestampedEvent): void {
     const step = stepWatcher(watcher, this.#states.get(watcher), event, this.#node);
     if (!step) return;
     // A change is reported over the bus, which calls the watchers again. So the state comes first.
@@ -75,8 +78,8 @@ export class AlarmRunner {
     }
     const { reason, cause, details = reason } = change;
     this.#tracker.raise(alarm, reason, about, createCause(cause, details));
-    const { lifetime } = alarmTable[alarm];
-    if (typeof lifetime === 'string') return;
+    const lifetime = this.#rules[alarm]?.lifetime;
+    if (typeof lifetime !== 'object') return;
     this.#setTimer(`${alarm} ${about}`, lifetime.quietMs, () => this.#tracker.end(alarm, about));
   }
 

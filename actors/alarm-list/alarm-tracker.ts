@@ -2,7 +2,6 @@
  * A node's list of active alarms, and of those that ended recently. Its owners decide when an alarm
  * begins and ends, and the list reports each change once.
  */
-import type { AlarmKind } from '../../protocol/alarm-table.ts';
 import {
   ALARMS_MAX,
   type Alarm,
@@ -27,7 +26,7 @@ export interface AlarmTrackerOptions {
 const truncateReason = (reason: string): string =>
   reason.length > REASON_CHARS_MAX ? `${reason.slice(0, REASON_CHARS_MAX - 1)}…` : reason;
 
-export class AlarmTracker {
+export class AlarmTracker<Kind extends string = string> {
   readonly #options: AlarmTrackerOptions;
   #alarms: readonly DistrictAlarm[] = [];
   #ended: readonly EndedAlarm[] = [];
@@ -55,7 +54,7 @@ export class AlarmTracker {
    * Raises an alarm, or replaces the reason of the active one, which keeps its start time. A new
    * reason with the same cause is not reported as a change.
    */
-  raise(alarm: AlarmKind, reason?: string, about?: string, cause?: Cause): void {
+  raise(alarm: Kind, reason?: string, about?: string, cause?: Cause): void {
     const active = this.#alarms.find((one) => one.alarm === alarm && one.about === about);
     if (active ? reason === undefined : this.#alarms.length >= ALARMS_MAX) return;
     const fields = {
@@ -67,7 +66,7 @@ export class AlarmTracker {
     } else this.#applyChange({ standing: 'raised', alarm, ...toAboutField(about), ...fields });
   }
 
-  end(alarm: AlarmKind, about?: string): void {
+  end(alarm: Kind, about?: string): void {
     const found = this.#alarms.find((one) => one.alarm === alarm && one.about === about);
     if (!found) return;
     const { node: _, ...active } = found;

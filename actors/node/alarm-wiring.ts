@@ -2,6 +2,7 @@
 
 import type { NodeView } from '../../machines/district/alarms/watcher.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
+import { alarmTable } from '../../protocol/district/alarm-table.ts';
 import { countExpectedNodes, intersectionOf, isShared } from '../../protocol/district/queries.ts';
 import { AlarmRunner } from '../alarm-list/alarm-runner.ts';
 import type { AlarmTracker } from '../alarm-list/alarm-tracker.ts';
@@ -25,7 +26,8 @@ export const connectWatchers = (
             intersection.nodes?.[group.id] === id ? group.id : [],
           )
         : undefined,
-    district: { ...district, expect: countExpectedNodes(district) },
+    expect: countExpectedNodes(district),
+    district,
     store: { id: store.id, isRetired: store.recovered.isRetired === true },
     get timing() {
       return timing;
@@ -43,7 +45,12 @@ export const connectWatchers = (
     readAddress: (peer) => readPeerAddress(stateOf, peer),
     compareClocks: () => wiring.majorityClock.compare(),
   };
-  const runner = new AlarmRunner(wiring.kind.watchers, tracker, clock, node);
+  const runner = new AlarmRunner(
+    { watchers: wiring.kind.watchers, rules: alarmTable },
+    tracker,
+    clock,
+    node,
+  );
   if (isObserver) return runner;
   wiring.watch((event) => {
     if (event.type === 'contract.changed') ({ timing } = event);

@@ -1,5 +1,5 @@
 /** Creates a member of an application's cluster. It loads nothing of `machines/signals/`. */
-import { memberWatchers } from '../../machines/district/alarms/watchers.ts';
+import { clusterWatchers } from '../../machines/cluster/alarms/watchers.ts';
 import { memberMachine, memberMachines } from '../../machines/member.ts';
 import type { GreenwaveNode, NodeOptions } from '../district/node/node-types.ts';
 import { assemble } from './assembly.ts';
@@ -8,7 +8,7 @@ import type { NodeKind } from './node-kind.ts';
 const MEMBER: NodeKind = {
   supervisor: memberMachine,
   machines: memberMachines,
-  watchers: Object.values(memberWatchers),
+  watchers: clusterWatchers,
 };
 
 /** Like `createNode`, but without the machines that run signals. */

@@ -1,5 +1,5 @@
 /** What distinguishes a node with signals from an application's member, when each is assembled. */
-import type { AnyWatcher } from '../../machines/district/alarms/watcher.ts';
+import type { AnyWatcher } from '../../machines/cluster/alarms/watcher.ts';
 import type { GetSnapshot } from '../../machines/node.ts';
 import type { ChildMachines, Supervisor } from '../../machines/supervisor.ts';
 import type { StatusValues } from '../../protocol/district/events/status-fields.ts';
@@ -11,7 +11,7 @@ export interface NodeKind {
   readonly supervisor: Supervisor;
   /** The supervisor's child machines, in the order in which they receive each event. */
   readonly machines: ChildMachines;
-  readonly watchers: readonly AnyWatcher[];
+  readonly watchers: Readonly<Record<string, AnyWatcher>>;
   /** Forecasts the signals. */
   forecast?(stateOf: GetSnapshot, nowMs: number): GroupForecast[] | null;
   /** Returns the fields of `greenwave status` that the node reports about itself. */

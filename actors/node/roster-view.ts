@@ -1,8 +1,8 @@
 /** Reads the roster and the live nodes from a node's machines, for alarms and status reports. */
 
+import type { RosterView } from '../../machines/cluster/alarms/watcher.ts';
 import { tentativeState, votersOf } from '../../machines/cluster/consensus/replica-state.ts';
 import { valueAt } from '../../machines/collections/immutable-map.ts';
-import type { RosterView } from '../../machines/district/alarms/watcher.ts';
 import type { GetSnapshot } from '../../machines/node.ts';
 import type { Voter } from '../../protocol/cluster/log-commands.ts';
 import { listOutdatedNodes } from '../../protocol/district/log/features.ts';

@@ -4,7 +4,7 @@
  */
 
 import { toAuditName } from '../../protocol/cluster/audit.ts';
-import { formatNames } from '../../protocol/district/status/alarm-rows.ts';
+import { formatNames } from '../../protocol/list-text.ts';
 import { acknowledgeAlarms } from '../../runtime/district/operator/alarm-acknowledgement.ts';
 import { ClusterCommand } from '../options/cluster-command.ts';
 import { withDistrictAction } from '../options/district-action.ts';

@@ -28,6 +28,7 @@ import {
   type DrivingSide,
   INTERSECTIONS_MAX,
 } from '../../protocol/district/district.ts';
+import { JSON_LIMITS } from '../../protocol/district/file-limits.ts';
 import { parseDuration } from '../../protocol/time-span.ts';
 import {
   formatDistrict,
@@ -179,7 +180,7 @@ export const runImport = async (
   if (output === '-') for (const chunk of formatDistrictChunks(district)) writer.writeResult(chunk);
   else writeOutputFiles([toDistrictOutput(output, district)], options);
   const list = (problems: readonly Problem[]) =>
-    parseBytes(output, Buffer.from(formatDistrict(district)), 'district').list(problems);
+    parseBytes(output, Buffer.from(formatDistrict(district)), JSON_LIMITS.district).list(problems);
   const timingWarnings = listTimingWarnings(result.district, { detail: options.timingWarnings });
   const warnings = formatWarningLines(json ? [] : timingWarnings, {
     detail: options.timingWarnings,

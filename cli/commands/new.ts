@@ -6,6 +6,7 @@ import { Option } from 'commander';
 import type { Description } from '../../formats/intersection-design/description.ts';
 import { designIntersection, type Names } from '../../formats/intersection-design/design.ts';
 import { LAYOUTS } from '../../formats/intersection-design/site.ts';
+import { JSON_LIMITS } from '../../protocol/district/file-limits.ts';
 import { relativeSchemaPath } from '../../runtime/district/files/district-writer.ts';
 import { parseBytes } from '../../runtime/files/json-text.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
@@ -103,7 +104,7 @@ export const runNew = (options: NewArguments, writer: OutputWriter = stdioWriter
     withWriteErrors(output, () => assertWritableFile(output));
     writeOutputFiles([{ path: output, contents: design.text }], options);
   }
-  const { list } = parseBytes(output, Buffer.from(design.text), 'district');
+  const { list } = parseBytes(output, Buffer.from(design.text), JSON_LIMITS.district);
   for (const line of formatTimingWarnings(design.district, { detail: 'all', list })) {
     writer.writeMessage(`${line}\n`);
   }

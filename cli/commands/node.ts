@@ -13,6 +13,7 @@ import type { District } from '../../protocol/district/resolved-district.ts';
 import { crashFolder, handleCrashes } from '../../runtime/district/crash-report.ts';
 import { readStartUpDistrict } from '../../runtime/district/files/start-up-district.ts';
 import { runNode } from '../../runtime/district/host/run-node.ts';
+import { latchFolder } from '../../runtime/district/io/disk-latch.ts';
 import { lampsAt } from '../../runtime/district/lamp-driver/lamp-driver-client.ts';
 import { findOrStartLampDriver } from '../../runtime/district/lamp-driver/lamp-driver-process.ts';
 import {
@@ -22,7 +23,6 @@ import {
 import { type DataOptions, selectDataFolder } from '../../runtime/district/store/default-store.ts';
 import { openFaultChannel } from '../../runtime/fault-injection.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { latchFolder } from '../../runtime/files/state-folder.ts';
 import type { RunNodeOptions } from '../../runtime/host/run-node-options.ts';
 import { requestStop } from '../../runtime/io/child-processes.ts';
 import {

@@ -6,7 +6,6 @@
 
 import type { NatsOptions } from '../../gateways/city/client/connection.ts';
 import type { PlanChanges } from '../../machines/signals/coordination/plan-changes.ts';
-import { problemsError } from '../../runtime/district/files/district-file.ts';
 import {
   adoptPlan,
   findUnconfirmed,
@@ -14,6 +13,7 @@ import {
 } from '../../runtime/district/operator/plan-adoption.ts';
 import { changePlan, releasePlan } from '../../runtime/district/operator/plan-change.ts';
 import { readPlanFile } from '../../runtime/district/operator/plan-file.ts';
+import { problemsError } from '../../runtime/files/json-text.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';

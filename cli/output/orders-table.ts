@@ -1,6 +1,6 @@
 /** Formats the table of active overrides for `greenwave order` and `greenwave status`. */
 
-import { createLocalTimeConverter } from '../../actors/bus/clock.ts';
+import { createLocalTimeConverter } from '../../actors/district/time/local-time.ts';
 import { withSuspended } from '../../machines/district/commands/overrides.ts';
 import { formatAuthor } from '../../protocol/cluster/audit.ts';
 import { formatOverride } from '../../protocol/district/log/order-text.ts';

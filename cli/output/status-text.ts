@@ -10,10 +10,11 @@ import {
 } from '../../protocol/district/events/status-fields.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
-import { formatNames, isPeerAlarm, isUrgent } from '../../protocol/district/status/alarm-rows.ts';
+import { isPeerAlarm, isUrgent } from '../../protocol/district/status/alarm-rows.ts';
 import { formatMode, type ModeReason } from '../../protocol/district/status/control-mode.ts';
 import { formatObstacle, type Obstacle } from '../../protocol/district/status/obstacle.ts';
 import { formatExclusion } from '../../protocol/district/status/retiming-exclusion.ts';
+import { formatNames } from '../../protocol/list-text.ts';
 import { formatVoters } from '../../protocol/quorum-status.ts';
 import type { Invocation } from '../../protocol/suggested-command.ts';
 import type {

@@ -1,6 +1,7 @@
 /** Says what the signals of `greenwave up` wait for, until each has shown its first green. */
-import { formatNames } from '../../protocol/district/status/alarm-rows.ts';
+
 import { describeMode } from '../../protocol/district/status/control-mode.ts';
+import { formatNames } from '../../protocol/list-text.ts';
 import { type NodeView, topLevelStateOf } from '../../visualizer/model/district-view.ts';
 
 export interface PendingIntersection {

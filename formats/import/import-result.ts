@@ -9,7 +9,7 @@ import { checkDistrict, findOversizedPlans } from '../../protocol/district/check
 import { type DistrictFile, INTERSECTIONS_MAX } from '../../protocol/district/district.ts';
 import { markUnreviewed } from '../../protocol/district/review-mark.ts';
 import { formatLines } from '../../protocol/list-text.ts';
-import { unreadableFileError } from '../../runtime/district/files/district-file.ts';
+import { unreadableFileError } from '../../runtime/files/file-content.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { TextFileError } from '../../runtime/files/text-file-error.ts';
 import {

@@ -5,6 +5,7 @@
  */
 import { formatProblemPath } from '../../protocol/assert.ts';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
+import { JSON_LIMITS } from '../../protocol/district/file-limits.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { parseBytes } from '../../runtime/files/json-text.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
@@ -65,7 +66,7 @@ export const designIntersection = (description: Description, names: Names = {}):
     intersections: [intersection],
   };
   const text = formatCommentedJson(new Commented(file, formatHeader(description, summary)));
-  const result = checkDistrict(parseBytes(name, Buffer.from(text), 'district').value);
+  const result = checkDistrict(parseBytes(name, Buffer.from(text), JSON_LIMITS.district).value);
   if ('district' in result) return { text, district: result.district, ...summary };
   const problems = result.problems.map(
     (one) => `\n  ${formatProblemPath(one.path)}: ${one.message}`,

@@ -4,8 +4,9 @@
  * large district. Any intersection that it does not list is in normal operation.
  */
 import { alarmSchema } from '../../protocol/alarms.ts';
+import { idSchema } from '../../protocol/cluster/id.ts';
 import { nameSchema } from '../../protocol/cluster/log-commands.ts';
-import { INTERSECTIONS_MAX, idSchema, LINKS_MAX } from '../../protocol/district/district.ts';
+import { INTERSECTIONS_MAX, LINKS_MAX } from '../../protocol/district/district.ts';
 import { count, extendSchema, type Static, Type } from '../../protocol/schema.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
 

@@ -6,8 +6,8 @@
 import type { Clock } from '../../actors/bus/clock.ts';
 import { createGapMarker, type GapMarker } from '../../formats/event-log/log-gaps.ts';
 import type { CabinetEvent } from '../../formats/event-log/recording/cabinet-event.ts';
-import type { AlarmKind } from '../../protocol/alarm-table.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
+import type { AlarmKind } from '../../protocol/district/alarm-table.ts';
 import type { NumberedIntersection } from '../../protocol/district/district.ts';
 import { ControllerError } from './controller/configuration.ts';
 import { type Connection, connect, isSameController } from './controller/connection.ts';

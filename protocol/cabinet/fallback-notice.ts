@@ -2,7 +2,7 @@
  * What an operator is told about an intersection whose node is gone. Only the node can reach its lamp
  * driver, so the rest of the district infers the fallback cycle from the district file.
  */
-import type { CauseOf } from '../alarm-table.ts';
+import type { CauseOf } from '../district/alarm-table.ts';
 import type { Intersection } from '../district/district.ts';
 import { isShared } from '../district/queries.ts';
 import type { District } from '../district/resolved-district.ts';

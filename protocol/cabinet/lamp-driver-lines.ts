@@ -11,7 +11,8 @@
  * intersection, which has several nodes.
  */
 
-import { GROUPS_MAX, idSchema } from '../district/district.ts';
+import { idSchema } from '../cluster/id.ts';
+import { GROUPS_MAX } from '../district/district.ts';
 import { processMetricsSchema } from '../host-status.ts';
 import { tryParseJson } from '../json.ts';
 import { recordOf, type Static, Type } from '../schema.ts';

@@ -4,7 +4,7 @@
  * their own position. A controller receives no other traffic information, so its evaluation is
  * based on realistic inputs only.
  */
-import { idSchema } from '../district/district.ts';
+import { idSchema } from '../cluster/id.ts';
 import { type Static, Type } from '../schema.ts';
 
 /**

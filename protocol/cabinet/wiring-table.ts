@@ -3,7 +3,7 @@
  * input sources to detectors, push buttons and preemption contacts. It is separate from the
  * district file, which describes streets and not hosts.
  */
-import { idSchema } from '../district/district.ts';
+import { idSchema } from '../cluster/id.ts';
 import { recordOf, type Static, Type } from '../schema.ts';
 import { SENSOR_RANGE_M } from './sensor-readings.ts';
 

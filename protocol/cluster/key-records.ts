@@ -4,9 +4,10 @@
  * replicated log, so that a revocation needs no majority and no leader can suppress one.
  * `runtime/keys/holders/trust.ts` derives from them which keys are valid.
  */
-import { idSchema } from '../district/district.ts';
+
 import { type Static, Type } from '../schema.ts';
 import { AUDIT_CHARS_MAX } from './audit.ts';
+import { idSchema } from './id.ts';
 import { LIMITED_INTERSECTIONS_MAX, PERMISSIONS, type Permission } from './operator-limits.ts';
 
 export const ROLES = ['administrator', 'person', 'gateway', 'board'] as const;

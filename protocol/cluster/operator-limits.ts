@@ -3,8 +3,8 @@
  * rejects any command signed with such a key unless the key's limits allow it.
  */
 
-import { idSchema } from '../district/district.ts';
 import { Type } from '../schema.ts';
+import { idSchema } from './id.ts';
 
 /**
  * Commands that a restricted key can be allowed to issue. Changing the cluster configuration and

@@ -7,6 +7,7 @@
 import type { Problem } from '../assert.ts';
 import { checkTiming, lan, type Timing } from '../cluster/timing.ts';
 import { type SchemaCheck, schemaCheck } from '../schema-check.ts';
+import { findSchemaProblems } from '../schema-problems.ts';
 import { HOLIDAY, hoursConflict } from './calendar.ts';
 import { checkIntersection, checkPlan, type Path, type Report } from './check-intersection.ts';
 import { reportNumbers } from './check-numbers.ts';
@@ -20,6 +21,7 @@ import {
   type Link,
   timingFileSchema,
 } from './district.ts';
+import { SPLIT_COMMAND } from './file-limits.ts';
 import {
   DAY_PATTERN,
   HOLIDAY_PATTERN,
@@ -32,12 +34,6 @@ import { type District, withDefaults } from './resolved-district.ts';
 import { checkTimeZone } from './time-zone.ts';
 
 const districtValidator = schemaCheck(districtSchema);
-
-/**
- * The CLI command that the error message suggests if a file has too many intersections for one
- * district.
- */
-export const SPLIT_COMMAND = 'greenwave split CITY.json -o FOLDER';
 
 /**
  * Validates the content of a district file and fills in its defaults. Never throws.
@@ -85,7 +81,7 @@ export const findDistrictProblems = (
 ): readonly Problem[] => {
   const { problems, malformed } = validator.isValid(value)
     ? { problems: [] as Problem[], malformed: [] as string[] }
-    : findSchemaProblems(value, validator);
+    : findSchemaProblems(value, validator, PATTERN_TEXTS);
   // Values of the wrong type are excluded from the semantic checks.
   const isWellTyped = (...path: Path) =>
     !malformed.some((pointer) => {
@@ -163,7 +159,9 @@ const planValidator = schemaCheck(planSchema);
 export const validatePlanSchema = (
   value: unknown,
 ): { plan: Plan } | { problems: readonly Problem[] } =>
-  planValidator.isValid(value) ? { plan: value } : findSchemaProblems(value, planValidator);
+  planValidator.isValid(value)
+    ? { plan: value }
+    : findSchemaProblems(value, planValidator, PATTERN_TEXTS);
 
 const timingValidator = schemaCheck(timingFileSchema);
 
@@ -249,86 +247,8 @@ const reportEnds = (link: Link, groupsById: GroupsByIntersection, report: Report
   }
 };
 
-/**
- * JSON Schema keywords whose violation does not imply a wrong type, so the semantic checks can
- * still run on the value. `maxItems` is excluded, because the last items of an oversized array may
- * not have been validated.
- */
-const TYPE_PRESERVING_KEYWORDS = new Set([
-  'boolean',
-  'additionalProperties',
-  'minimum',
-  'exclusiveMinimum',
-  'maximum',
-  'pattern',
-  'enum',
-  'minLength',
-  'maxLength',
-  'minItems',
-]);
-
-/** Maximum number of schema errors that are reported for one file. */
-const ERRORS_MAX = 1000;
-
-/**
- * Returns the schema errors as readable problems, and the JSON pointers of all values with the
- * wrong type.
- */
-export const findSchemaProblems = (value: unknown, validator: SchemaCheck = districtValidator) => {
-  // TypeBox lists the errors of the items first, which would hide the limit and take seconds.
-  const oversized = validator.oversizedArrays(value, ERRORS_MAX);
-  if (oversized.length > 0) return { problems: oversized, malformed: [''] };
-  const problems: Problem[] = [];
-  const malformed: string[] = [];
-  const seen = new Set<string>();
-  const errors = validator.errors(value, ERRORS_MAX);
-  // Schema validation stops at the maximum number of errors. The rest of the file is then unchecked
-  // and must be treated as malformed.
-  if (errors.length >= ERRORS_MAX) malformed.push('');
-  for (const error of errors) {
-    if (!TYPE_PRESERVING_KEYWORDS.has(error.keyword)) malformed.push(error.instancePath);
-    // Skip an `additionalProperties` error, because each unknown key is already reported
-    // separately.
-    if (error.keyword === 'additionalProperties') continue;
-    const message = formatSchemaError(error);
-    const text = `${error.instancePath} ${message}`;
-    if (!seen.has(text)) problems.push({ path: pointerToPath(error.instancePath, value), message });
-    seen.add(text);
-  }
-  return { problems, malformed };
-};
-
-/** Formats a schema error for operators. */
-export const formatSchemaError = ({
-  keyword,
-  message,
-  params,
-}: {
-  keyword: string;
-  message: string;
-  params: object;
-}) => {
-  if (keyword === 'boolean') return 'unknown key';
-  const { requiredProperties, allowedValues, pattern } = params as Record<string, unknown>;
-  if (Array.isArray(requiredProperties)) return `lacks ${requiredProperties.join(', ')}`;
-  if (Array.isArray(allowedValues)) return `must be one of ${allowedValues.join(', ')}`;
-  if (pattern === TIME_OF_DAY_PATTERN) return 'must be a time of day, such as 07:30';
-  if (pattern === DAY_PATTERN)
-    return 'must be mon to sun, holiday, or a date such as 12-24 or 2026-12-24';
-  if (pattern === HOLIDAY_PATTERN) return 'must be a date such as 12-24 or 2026-12-24';
-  if (pattern) return `must match ${String(pattern)}`;
-  return message;
-};
-
-const pointerToPath = (pointer: string, root: unknown): (string | number)[] => {
-  let current: unknown = root;
-  return pointer
-    .split('/')
-    .slice(1)
-    .map((part) => {
-      const name = part.replaceAll('~1', '/').replaceAll('~0', '~');
-      const step = Array.isArray(current) ? Number(name) : name;
-      current = (current as Record<string | number, unknown> | undefined)?.[step];
-      return step;
-    });
+const PATTERN_TEXTS = {
+  [TIME_OF_DAY_PATTERN]: 'must be a time of day, such as 07:30',
+  [DAY_PATTERN]: 'must be mon to sun, holiday, or a date such as 12-24 or 2026-12-24',
+  [HOLIDAY_PATTERN]: 'must be a date such as 12-24 or 2026-12-24',
 };

@@ -4,6 +4,7 @@
  * `protocol/schema/district.json` for completion and validation of files that refer to it.
  */
 
+import { idSchema, NAME_PATTERN } from '../cluster/id.ts';
 import { discoverySchema, timingSchema } from '../cluster/timing.ts';
 import { extendSchema, partialSchema, recordOf, type Static, Type } from '../schema.ts';
 import { laneSchema, numberedLaneSchema, numberField } from './lane.ts';
@@ -36,19 +37,6 @@ export const PLANS_MAX = 100;
 /** Maximum number of movements per signal group. */
 export const MOVEMENTS_MAX = 200;
 export const LANES_MAX = 128;
-
-/**
- * Pattern for names. Names are used as object keys, command-line arguments and directory names, so
- * they must not contain whitespace or path components.
- */
-const NAME_PATTERN = '^(?!(__proto__|\\.\\.?)$)[^\\s/\\\\\\u0000-\\u001f\\u007f]+$';
-
-export const idSchema = Type.String({
-  minLength: 1,
-  maxLength: 200,
-  pattern: NAME_PATTERN,
-  description: 'A name without spaces or slashes.',
-});
 
 const nodeSchema = (description?: string) =>
   Type.String({

@@ -18,10 +18,10 @@ import {
   discoverySchema,
   lan,
 } from '../../protocol/cluster/timing.ts';
-import { findSchemaProblems } from '../../protocol/district/check-district.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { Type } from '../../protocol/schema.ts';
 import { type SchemaCheck, schemaCheck } from '../../protocol/schema-check.ts';
+import { findSchemaProblems } from '../../protocol/schema-problems.ts';
 import { withoutEchoes } from '../../transport/echo-filter.ts';
 import { depart } from '../departure/depart.ts';
 import { OperatorError } from '../files/operator-error.ts';

@@ -4,10 +4,10 @@
  */
 import type { GreenwaveNode } from '../../actors/district/node/node.ts';
 import { readQuorumStatus } from '../../actors/node/roster-view.ts';
-import type { AlarmKind } from '../../protocol/alarm-table.ts';
 import type { Alarm, Explanation } from '../../protocol/alarms.ts';
 import { ORIGIN_FILE } from '../store/store-origin.ts';
 import type { Fault } from './fault-reports.ts';
+import type { ClusterAlarmKind } from '../../protocol/cluster/alarm-rules.ts';
 
 type Node = Pick<GreenwaveNode, 'id' | 'alarms' | 'getSnapshot'>;
 
@@ -32,7 +32,7 @@ const TIMING_BY_ALARM: Partial<Record<string, Fault['timing']>> = {
   leaderUnreachable: 'lasting',
   commitsStalled: 'unexplained',
   processPaused: 'immediate',
-} satisfies Partial<Record<AlarmKind, Fault['timing']>>;
+} satisfies Partial<Record<ClusterAlarmKind, Fault['timing']>>;
 
 const identifyCause = ({ cause, causeDigest }: Explanation = {}): string =>
   `${cause} ${causeDigest}`;
@@ -46,8 +46,7 @@ const omitExplainedLinks = (alarms: readonly Alarm[]): readonly Alarm[] =>
 /** Returns how many members must found a replicated actor's cluster, if this one has none yet. */
 const countAwaitedFounders = (getSnapshot: Node['getSnapshot']): number | undefined => {
   const genesis = getSnapshot('genesis')?.context;
-  const isReplicated = getSnapshot('merge')?.context.neverMerges;
-  return isReplicated && genesis?.group === '' ? genesis.voterPolicy?.foundersMin : undefined;
+  return genesis?.group === '' ? genesis.quorumMin : undefined;
 };
 
 export const listAlarmFaults = ({ id, alarms, getSnapshot }: Node): Fault[] =>
@@ -66,7 +65,7 @@ export const describeLeaderless = (
   sinceAt: number,
   now: number,
 ): Fault => {
-  const find = (kind: AlarmKind) => alarms.standing().find(({ alarm }) => alarm === kind);
+  const find = (kind: ClusterAlarmKind) => alarms.standing().find(({ alarm }) => alarm === kind);
   const [leaderless, mergeBlocked] = [find('leaderless'), find('mergeBlocked')];
   const voters = readQuorumStatus(getSnapshot)?.voters ?? [];
   const missing = voters.filter(({ isLive }) => !isLive);

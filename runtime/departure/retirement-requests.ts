@@ -9,7 +9,7 @@
 import type { Clock } from '../../actors/bus/clock.ts';
 import type { GreenwaveNode } from '../../actors/district/node/node.ts';
 import { readRosterView } from '../../actors/node/roster-view.ts';
-import type { RosterView } from '../../machines/district/alarms/watcher.ts';
+import type { RosterView } from '../../machines/cluster/alarms/watcher.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import type { Voter } from '../../protocol/cluster/log-commands.ts';
 import { isRetired, isSameVoter, LEAVING } from '../../protocol/cluster/roster.ts';

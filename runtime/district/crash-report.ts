@@ -14,10 +14,10 @@ import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { messageOf } from '../../protocol/error-message.ts';
 import { ignoreErrors } from '../../protocol/ignore-errors.ts';
-import { latchFolder } from '../files/state-folder.ts';
 import { checkWritableFolder } from '../files/system-errors.ts';
 import { storeReport } from '../io/disk.ts';
 import { VERSION } from '../version.ts';
+import { latchFolder } from './io/disk-latch.ts';
 
 /** The exit code after a crash. */
 const CRASH_EXIT_CODE = 4;

@@ -1,9 +1,9 @@
 /** Reads a whole file, or a pipe, up to a size limit. */
 import { closeSync, fstatSync, openSync, readFileSync, readSync } from 'node:fs';
-import { MEGABYTE, SMALL_FILE_BYTES_MAX } from '../../protocol/district/file-limits.ts';
+import { MEGABYTE, SMALL_FILE_BYTES_MAX } from '../../protocol/file-limits.ts';
 import { OperatorError } from './operator-error.ts';
 import { CHUNK_BYTES, isPipe, PipeCopy } from './pipe-copy.ts';
-import { describeCause } from './system-errors.ts';
+import { describeCause, formatReadError } from './system-errors.ts';
 
 /** Returns the contents of an open file, or undefined if it is larger than `bytesMax`. */
 export const readDescriptorUpTo = (fd: number, bytesMax: number): Buffer | undefined => {
@@ -46,3 +46,7 @@ export const readInputFile = (file: string): Buffer => {
     `${file} exceeds the limit of ${SMALL_FILE_BYTES_MAX / MEGABYTE} MB; check that this is the right file`,
   );
 };
+
+/** Converts a file system error from reading `file` into an `OperatorError`. */
+export const unreadableFileError = (file: string, error: unknown): OperatorError =>
+  new OperatorError(formatReadError(file, error));

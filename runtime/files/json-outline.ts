@@ -5,15 +5,15 @@
  *
  * The scanner of `jsonc-parser` would double the time that every command needs to read a district.
  */
-import { JSON_ENTRIES_MAX, JSON_LEVELS_MAX } from '../../protocol/district/file-limits.ts';
+import { JSON_ENTRIES_MAX, JSON_LEVELS_MAX } from '../../protocol/file-limits.ts';
 
 export interface Outline {
   /** The text without comments and trailing commas. */
   readonly strictText: string;
   /** The number of keys in all objects, including repeated ones. */
   readonly keyCount: number;
-  /** The length of the top-level list `intersections`, and the offset of its key. */
-  readonly intersections?: { readonly count: number; readonly offset: number };
+  /** The length of the top-level list with the requested key, and the offset of its key. */
+  readonly list?: { readonly count: number; readonly offset: number };
 }
 
 /** The first limit that a text exceeds. */
@@ -30,15 +30,19 @@ type Range = [start: number, end: number];
 /** A text with more comments and trailing commas is scanned twice, so that refusing it needs no memory. */
 const FIRST_SCAN_RANGES_MAX = 100_000;
 
-export const outlineJson = (text: string, valuesMax: number): Outline | Excess => {
+export const outlineJson = (
+  text: string,
+  valuesMax: number,
+  listKey?: string,
+): Outline | Excess => {
   let omitted: Range[] = [];
-  const measures = scan(text, valuesMax, (range) => {
+  const measures = scan(text, { valuesMax, listKey }, (range) => {
     if (omitted.length < FIRST_SCAN_RANGES_MAX) omitted.push(range);
   });
   if ('exceeded' in measures) return measures;
   if (omitted.length === FIRST_SCAN_RANGES_MAX) {
     omitted = [];
-    scan(text, valuesMax, (range) => omitted.push(range));
+    scan(text, { valuesMax, listKey }, (range) => omitted.push(range));
   }
   return { ...measures, strictText: omit(text, omitted) };
 };
@@ -46,14 +50,14 @@ export const outlineJson = (text: string, valuesMax: number): Outline | Excess =
 /** Calls `onOmitted` for each comment and trailing comma. */
 const scan = (
   text: string,
-  valuesMax: number,
+  { valuesMax, listKey }: { readonly valuesMax: number; readonly listKey: string | undefined },
   onOmitted: (range: Range) => void,
 ): Omit<Outline, 'strictText'> | Excess => {
   /** The number of commas so far in each enclosing list or object. */
   const outerCommas: number[] = [];
   let [commas, valueCount, keyCount] = [0, 0, 0];
   let [previous, trailingComma, stringStart, topKey] = [0, -1, 0, -1];
-  let intersections: Outline['intersections'];
+  let list: Outline['list'];
   for (let at = 0; at < text.length; at += 1) {
     const code = text.charCodeAt(at);
     if (code <= SPACE) continue;
@@ -78,8 +82,8 @@ const scan = (
       if (previous === COMMA && trailingComma >= 0) onOmitted([trailingComma, trailingComma + 1]);
       commas = outerCommas.pop() ?? 0;
       const isTopList = code === CLOSE_LIST && outerCommas.length === 1;
-      if (isTopList && text.startsWith('"intersections"', topKey))
-        intersections = { count, offset: topKey };
+      if (isTopList && listKey && text.startsWith(`"${listKey}"`, topKey))
+        list = { count, offset: topKey };
     } else if (code === SLASH) {
       const end = findCommentEnd(text, at);
       if (end === undefined) break;
@@ -90,7 +94,7 @@ const scan = (
     if (valueCount > valuesMax) return { exceeded: 'values', offset: at };
     if (code !== SLASH) previous = code;
   }
-  return { keyCount, ...(intersections && { intersections }) };
+  return { keyCount, ...(list && { list }) };
 };
 
 /** Returns the offset of the closing quote, or the length of the text. */

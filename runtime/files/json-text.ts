@@ -6,14 +6,12 @@
 import { type ParseError, printParseErrorCode } from 'jsonc-parser';
 import { formatProblemPath, type Problem } from '../../protocol/assert.ts';
 import { detectCompression } from '../../protocol/compression.ts';
-import { SPLIT_COMMAND } from '../../protocol/district/check-district.ts';
 import {
   JSON_ENTRIES_MAX,
   JSON_LEVELS_MAX,
-  JSON_LIMITS,
-  type JsonKind,
+  type JsonLimits,
   MEGABYTE,
-} from '../../protocol/district/file-limits.ts';
+} from '../../protocol/file-limits.ts';
 import { decodeText, EncodingError } from '../../protocol/input-text.ts';
 import { tryParseJson } from '../../protocol/json.ts';
 import { type Excess, type Outline, outlineJson } from './json-outline.ts';
@@ -49,11 +47,11 @@ export class RepeatedKeyError extends OperatorError {
  * Parses JSON, which may have comments and trailing commas. Throws an `OperatorError` with the
  * position of the first syntax error or exceeded limit, or a `RepeatedKeyError`.
  */
-export const parseBytes = (file: string, bytes: Uint8Array, kind: JsonKind): ParsedFile => {
+export const parseBytes = (file: string, bytes: Uint8Array, limits: JsonLimits): ParsedFile => {
   const text = decodeFileText(file, bytes);
-  const { strictText, keyCount } = outlineWithinLimits(file, text, kind);
+  const { strictText, keyCount } = outlineWithinLimits(file, text, limits);
   const value = tryParseJson(strictText);
-  if (value === undefined) throw createSyntaxError(file, text, kind);
+  if (value === undefined) throw createSyntaxError(file, text, limits.kind);
   const locate = (problems: readonly Problem[]): Position[] => {
     const paths = problems.map(({ path }) => path);
     return paths.length === 0 ? [] : locatePaths(text, paths);
@@ -76,47 +74,44 @@ export const parseBytes = (file: string, bytes: Uint8Array, kind: JsonKind): Par
 const formatPosition = (file: string, { line, column }: Position): string =>
   `${file}:${line}:${column}`;
 
-const remedyOf = (kind: JsonKind): string =>
-  kind === 'district'
-    ? `if it describes a city, split it first: ${SPLIT_COMMAND}`
-    : 'check that this is the right file';
+const WRONG_FILE_REMEDY = 'check that this is the right file';
 
 /** Creates the error for a file that exceeds the size limit of its kind. */
-export const createSizeError = (file: string, kind: JsonKind): OperatorError => {
-  const megabytes = Math.round(JSON_LIMITS[kind].bytes / MEGABYTE);
+export const createSizeError = (file: string, limits: JsonLimits): OperatorError => {
+  const { kind, bytes, remedy = WRONG_FILE_REMEDY } = limits;
+  const megabytes = Math.round(bytes / MEGABYTE);
   return new OperatorError(
-    `${file} is too large for a ${kind} file, whose limit is ${megabytes} MB; ${remedyOf(kind)}`,
+    `${file} is too large for a ${kind} file, whose limit is ${megabytes} MB; ${remedy}`,
   );
 };
 
-const outlineWithinLimits = (file: string, text: string, kind: JsonKind): Outline => {
-  const { values, intersections: countMax = JSON_ENTRIES_MAX } = JSON_LIMITS[kind];
+const outlineWithinLimits = (file: string, text: string, limits: JsonLimits): Outline => {
+  const { kind, values, list, remedy = WRONG_FILE_REMEDY } = limits;
   const fail = (offset: number, message: string): never => {
     if (IMPORTED_EXTENSION.test(file)) throw createSyntaxError(file, text, kind);
     throw new OperatorError(`${formatPosition(file, positionAt(text, offset))} ${message}`);
   };
-  const outline = outlineJson(text, values);
+  const outline = outlineJson(text, values, list?.key);
   if ('exceeded' in outline) {
-    const limits: Record<Excess['exceeded'], string> = {
-      levels: `${JSON_LEVELS_MAX} levels of nesting; check that this is the right file`,
-      entries: `${JSON_ENTRIES_MAX} entries in one list or object; ${remedyOf(kind)}`,
-      values: `${values} values in a ${kind} file; ${remedyOf(kind)}`,
+    const texts: Record<Excess['exceeded'], string> = {
+      levels: `${JSON_LEVELS_MAX} levels of nesting; ${WRONG_FILE_REMEDY}`,
+      entries: `${JSON_ENTRIES_MAX} entries in one list or object; ${remedy}`,
+      values: `${values} values in a ${kind} file; ${remedy}`,
     };
-    return fail(outline.offset, `exceeds the limit of ${limits[outline.exceeded]}`);
+    return fail(outline.offset, `exceeds the limit of ${texts[outline.exceeded]}`);
   }
-  const { count = 0, offset = 0 } = outline.intersections ?? {};
-  if (count <= countMax) return outline;
-  const remedy = kind === 'city' ? 'divide the file' : `split the city: ${SPLIT_COMMAND}`;
+  const { count = 0, offset = 0 } = outline.list ?? {};
+  if (!list || count <= list.entriesMax) return outline;
   return fail(
     offset,
-    `intersections: has ${count} entries, but a ${kind} may have at most ${countMax}; ${remedy}`,
+    `${list.key}: has ${count} entries, but a ${kind} may have at most ${list.entriesMax}; ${list.remedy}`,
   );
 };
 
 /** Synchro, SUMO and OpenStreetMap files, for which a JSON syntax error would mislead. */
 const IMPORTED_EXTENSION = /\.(csv|osm|sumocfg|xml)$/i;
 
-const createSyntaxError = (file: string, text: string, kind: JsonKind): OperatorError => {
+const createSyntaxError = (file: string, text: string, kind: string): OperatorError => {
   if (text.trim() === '') return new OperatorError(`${file} is not a ${kind} file: it is empty`);
   const first = IMPORTED_EXTENSION.test(file) ? undefined : findSyntaxError(text);
   if (!first) return new OperatorError(`${file} is not a ${kind} file, which is JSON`);
@@ -182,4 +177,17 @@ const describeSyntaxError = ({ error, offset }: ParseError, text: string): strin
   const next = text.slice(offset).trimStart()[0];
   if (next === undefined) return `${missingToken} before the end of the file`;
   return /[[\]{}:,]/.test(next) ? `${missingToken} before "${next}"` : missingToken;
+};
+
+/** Maximum number of problems that one error message lists, to keep it readable. */
+const PROBLEMS_SHOWN_MAX = 40;
+
+/** Creates a single error that lists the problems of a file. */
+export const problemsError = (file: string, list: readonly string[], consequence: string) => {
+  const count = list.length === 1 ? '1 problem' : `${list.length} problems`;
+  const shown = list.slice(0, PROBLEMS_SHOWN_MAX);
+  const more = list.length > shown.length ? [`  and ${list.length - shown.length} more`] : [];
+  return new OperatorError(
+    `${file} has ${count}; ${consequence}:\n${[...shown, ...more].join('\n')}`,
+  );
 };

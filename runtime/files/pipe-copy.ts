@@ -7,7 +7,7 @@ import { randomUUID } from 'node:crypto';
 import { appendFileSync, closeSync, openSync, readSync, type Stats, unlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { MEGABYTE } from '../../protocol/district/file-limits.ts';
+import { MEGABYTE } from '../../protocol/file-limits.ts';
 import { describeCause } from './system-errors.ts';
 import { TextFileError } from './text-file-error.ts';
 

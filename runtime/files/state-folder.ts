@@ -8,8 +8,6 @@
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { makePrivateFolder } from '../../platform/private-folder.ts';
-import { digestOf } from '../../protocol/digest.ts';
-import type { District } from '../../protocol/district/resolved-district.ts';
 import { checkWritableFolder, formatWriteError } from './system-errors.ts';
 
 export const stateFolder = (): string => {
@@ -27,6 +25,3 @@ export const prepareStateFolder = (folder: string): string | undefined => {
   }
   return checkWritableFolder(folder);
 };
-
-export const latchFolder = ({ name, discovery }: District): string =>
-  join(stateFolder(), digestOf([name, discovery.address, discovery.port]));

@@ -8,7 +8,7 @@ import { open, stat } from 'node:fs/promises';
 import { pipeline } from 'node:stream';
 import { createUnzip } from 'node:zlib';
 import { detectCompression } from '../../protocol/compression.ts';
-import { MEGABYTE } from '../../protocol/district/file-limits.ts';
+import { MEGABYTE } from '../../protocol/file-limits.ts';
 import {
   decodeHead,
   describeUndecodable,

@@ -1,7 +1,7 @@
 /** Reports the problems of a node's host as warnings, and as alarms of the current incarnation. */
 import type { GreenwaveNode } from '../../actors/district/node/node.ts';
-import { type AlarmKind, alarmTable } from '../../protocol/alarm-table.ts';
 import { createCause, HOST_CAUSE } from '../../protocol/alarms.ts';
+import { type AlarmKind, alarmTable } from '../../protocol/district/alarm-table.ts';
 
 export class NodeReporter {
   readonly #warn: (message: string) => void;

@@ -4,20 +4,20 @@
  */
 import { appendFile, open, readdir, readFile, rename, rm, stat, truncate } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { writeLatch } from '../../cabinet/file-latch.ts';
-import { createDirectory, writeOrRemove } from '../../platform/durable-file.ts';
-import type { Intersection } from '../../protocol/district/district.ts';
+import {
+  createDirectory,
+  removeDurably,
+  replaceFile,
+  writeOrRemove,
+} from '../../platform/durable-file.ts';
 
 export type DiskJob =
   /** Reads a text file, such as a latch. There is no result if the file does not exist. */
   | { readonly kind: 'read'; readonly file: string }
   /** Reads the files of a directory that have a suffix. The result is a JSON array of their texts. */
   | { readonly kind: 'readAll'; readonly folder: string; readonly suffix: string }
-  /**
-   * Writes the file that records why an intersection is latched to flashing, or removes the file if
-   * `reason` is omitted.
-   */
-  | { readonly kind: 'writeLatch'; readonly file: string; readonly reason?: string }
+  /** Replaces a file atomically with `text` and a newline, or removes it if `text` is omitted. */
+  | { readonly kind: 'writeText'; readonly file: string; readonly text?: string }
   /** Writes a crash report. The result is its path. */
   | {
       readonly kind: 'report';
@@ -33,13 +33,6 @@ export type DiskJob =
       readonly file: string;
       readonly text: string;
       readonly bytesMax: number;
-    }
-  /** Reads one intersection from a district file. The result is its description as JSON. */
-  | {
-      readonly kind: 'readIntersection';
-      readonly file: string;
-      readonly id: string;
-      readonly installed?: Intersection;
     }
   /** Reads a file and its metadata. The result is a `FileSnapshot` encoded as JSON. */
   | { readonly kind: 'find'; readonly file: string; readonly bytesMax: number };
@@ -70,7 +63,12 @@ export const runDiskJob = (job: DiskJob): Promise<string | undefined> => {
     appendQueue = appended.catch(() => {});
     return appended;
   }
-  const result = mainQueue.then(() => runJobNow(job));
+  return enqueueDiskTask(() => runJobNow(job));
+};
+
+/** Runs a task after the disk operations that were submitted before it. */
+export const enqueueDiskTask = <Result>(task: () => Promise<Result>): Promise<Result> => {
+  const result = mainQueue.then(task);
   mainQueue = result.catch(() => {});
   return result;
 };
@@ -83,12 +81,8 @@ const runJobNow = async (
 ): Promise<string | undefined> => {
   if (job.kind === 'read') return readText(job.file);
   if (job.kind === 'readAll') return JSON.stringify(await readAll(job.folder, job.suffix));
-  if (job.kind === 'readIntersection') {
-    const { readIntersection } = await import('../district/files/intersection-file.ts');
-    return JSON.stringify(readIntersection(job.file, job.id, job.installed));
-  }
   if (job.kind === 'report') return storeReport(job.folder, job.name, job.text);
-  await writeLatch(job.file, job.reason);
+  await (job.text === undefined ? removeDurably(job.file) : replaceFile(job.file, `${job.text}\n`));
   return undefined;
 };
 

@@ -2,7 +2,6 @@
  * Non-blocking disk access for latch files, crash reports and file watching. The operations run in
  * the I/O child process if one has been started, and otherwise in this process.
  */
-import { type Latch, memoryLatch } from '../../cabinet/latch.ts';
 import { UnavailableError } from '../files/operator-error.ts';
 import { describeCause } from '../files/system-errors.ts';
 import { type DiskJob, type FileSnapshot, runDiskJob } from './disk-job.ts';
@@ -22,15 +21,17 @@ let latest: Promise<unknown> = Promise.resolve();
  * Submits a disk job, and rejects on timeout. A job that timed out may still complete later, in
  * submission order.
  */
-export const submitWithTimeout = (job: DiskJob): Promise<string | undefined> => {
+export const submitWithTimeout = (job: DiskJob): Promise<string | undefined> =>
+  withDiskTimeout(submit(job));
+
+/** Like `submitWithTimeout`, for a job that has been started. */
+export const withDiskTimeout = (job: Promise<string | undefined>): Promise<string | undefined> => {
   const result = new Promise<string | undefined>((resolve, reject) => {
     const timer = setTimeout(
       () => reject(new Error(`disk operation timed out after ${DISK_TIMEOUT_MS / 1000} s`)),
       DISK_TIMEOUT_MS,
     );
-    submit(job)
-      .finally(() => clearTimeout(timer))
-      .then(resolve, reject);
+    job.finally(() => clearTimeout(timer)).then(resolve, reject);
   });
   latest = result.catch(() => {});
   return result;
@@ -50,34 +51,6 @@ export const readAtStartUp = (
     const path = job.kind === 'read' ? job.file : `a file in ${job.folder}`;
     throw new UnavailableError(`${path} cannot be read: ${describeCause(error)}`);
   });
-
-interface DiskLatch extends Latch {
-  /** Reads the file. Until this has succeeded, `read` knows only the faults of this run. */
-  load(): Promise<void>;
-}
-
-/** Returns the fault latch that a file persists. */
-export const createDiskLatch = (file: string): DiskLatch => {
-  const memory = memoryLatch();
-  return {
-    load: async () => {
-      const stored = await readAtStartUp({ kind: 'read', file });
-      memory.write(memory.read() ?? stored);
-    },
-    read: memory.read,
-    write: (reason) => {
-      memory.write(reason);
-      return submitWithTimeout({
-        kind: 'writeLatch',
-        file,
-        ...(reason !== undefined && { reason }),
-      }).then(
-        () => undefined,
-        ({ message }: Error) => message,
-      );
-    },
-  };
-};
 
 /** Writes a crash report that only the file's owner can read, and returns its path. */
 export const storeReport = async (folder: string, name: string, text: string): Promise<string> =>

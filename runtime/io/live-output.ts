@@ -6,7 +6,6 @@
 import { fstatSync } from 'node:fs';
 import { Writable } from 'node:stream';
 import { isatty } from 'node:tty';
-import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { type IoProcess, type OutputSink, openIo } from './io-process.ts';
 import { layOutText, type StreamName } from './text-layout.ts';
 
@@ -108,7 +107,7 @@ export const printLine = (line: string): void => {
  * Creates a function that prints journal lines as JSON without blocking. Lines are dropped if the
  * reader is too slow.
  */
-export const liveJsonPrinter = (): ((line: JournalLine) => void) => {
+export const liveJsonPrinter = (): ((line: { readonly node: string }) => void) => {
   let node = '';
   const print = createLivePrinter(journalNotice(() => node));
   return (line) => {

@@ -62,7 +62,7 @@ export const writeHostRecords = (
       const { root, records } = registry;
       const text = JSON.stringify({ root, records: records.map((one) => one.text) });
       // A latch file is text that is replaced atomically, which is all that is needed here.
-      if (root !== undefined) await submitWithTimeout({ kind: 'writeLatch', file, reason: text });
+      if (root !== undefined) await submitWithTimeout({ kind: 'writeText', file, text });
     },
     onStored: (digest) => {
       hasFailed = false;

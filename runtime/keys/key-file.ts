@@ -10,12 +10,11 @@ import { closeSync, fstatSync, openSync, realpathSync, statSync } from 'node:fs'
 import { isatty } from 'node:tty';
 import { createPrivateFileSync, replacePrivateFilesSync } from '../../platform/durable-file.ts';
 import type { Problem } from '../../protocol/assert.ts';
-import { formatSchemaError } from '../../protocol/district/check-district.ts';
-import { JSON_LIMITS } from '../../protocol/district/file-limits.ts';
+import { KEY_FILE_LIMITS } from '../../protocol/file-limits.ts';
 import type { SchemaCheck } from '../../protocol/schema-check.ts';
-import { problemsError, unreadableFileError } from '../district/files/district-file.ts';
-import { readDescriptorUpTo } from '../files/file-content.ts';
-import { createSizeError, parseBytes } from '../files/json-text.ts';
+import { formatSchemaError } from '../../protocol/schema-problems.ts';
+import { readDescriptorUpTo, unreadableFileError } from '../files/file-content.ts';
+import { createSizeError, parseBytes, problemsError } from '../files/json-text.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { formatWriteError } from '../files/system-errors.ts';
 import type { FileReadResult } from '../io/disk.ts';
@@ -33,7 +32,7 @@ import {
   keyFileCheck,
 } from './shared/shared-key-file.ts';
 
-export const KEY_FILE_BYTES_MAX = JSON_LIMITS.key.bytes;
+export const KEY_FILE_BYTES_MAX = KEY_FILE_LIMITS.bytes;
 const GROUP_AND_OTHER_BITS = 0o077;
 
 export type AnyKeyFile = KeyFile | HolderFile;
@@ -66,7 +65,7 @@ export const parseKeyFileSnapshot = (file: string, found: FileReadResult): AnyKe
 };
 
 export const parseKeyFile = (file: string, bytes: Uint8Array): AnyKeyFile => {
-  const { value, list } = parseBytes(file, bytes, 'key');
+  const { value, list } = parseBytes(file, bytes, KEY_FILE_LIMITS);
   const problems = isHolderFile(value) ? validateHolderFile(value) : validateKeyFile(value);
   if (problems.length > 0) throw problemsError(file, list(problems), 'no keys were loaded');
   if (isHolderFile(value)) return value;
@@ -108,7 +107,7 @@ const readDescriptor = (fd: number, file: string): Uint8Array => {
       );
   } else assertKeyFile(file, { isFile, mode: stat.mode, size: stat.size });
   const bytes = readDescriptorUpTo(fd, KEY_FILE_BYTES_MAX);
-  if (!bytes) throw createSizeError(file, 'key');
+  if (!bytes) throw createSizeError(file, KEY_FILE_LIMITS);
   return bytes;
 };
 
@@ -128,7 +127,7 @@ const assertKeyFile = (
         'new keys if anyone else may have read it',
     );
   }
-  if (size > KEY_FILE_BYTES_MAX) throw createSizeError(file, 'key');
+  if (size > KEY_FILE_BYTES_MAX) throw createSizeError(file, KEY_FILE_LIMITS);
 };
 
 const listSchemaProblems = ({ errors }: SchemaCheck, value: unknown): Problem[] =>

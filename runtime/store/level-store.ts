@@ -7,7 +7,7 @@
 import { randomBytes } from 'node:crypto';
 import type { Store } from '../../actors/io/storage.ts';
 import { toStartupPuts } from '../../machines/district/description/startup-status.ts';
-import type { AlarmKind } from '../../protocol/alarm-table.ts';
+import type { ClusterAlarmKind } from '../../protocol/cluster/alarm-rules.ts';
 import { nextIncarnation } from '../../protocol/cluster/incarnation.ts';
 import {
   discardKeptFiles,
@@ -48,7 +48,7 @@ export const newIncarnation = (known?: number, stored?: number): number =>
   nextIncarnation({ stored, known, wallMs: Date.now(), draw: Math.random() });
 
 /** Receives a message for the operator and, optionally, an alarm to raise. */
-export type StoreReporter = (message: string, alarm?: AlarmKind) => void;
+export type StoreReporter = (message: string, alarm?: ClusterAlarmKind) => void;
 
 /**
  * Opens or creates the store that an inspection has found under `lock`. Closing the result closes

@@ -7,8 +7,9 @@ import { compareStreets } from '../../formats/sumo/match/street-differences.ts';
 import type { SumoScenario } from '../../formats/sumo/scenario.ts';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
 import type { Control, DistrictFile, Intersection } from '../../protocol/district/district.ts';
-import { parseFile, problemsError } from '../../runtime/district/files/district-file.ts';
+import { parseFile } from '../../runtime/district/files/district-file.ts';
 import type { ParsedFile } from '../../runtime/files/json-text.ts';
+import { problemsError } from '../../runtime/files/json-text.ts';
 import { findMismatches } from './district-match.ts';
 import { restrictDistrict } from './pilot.ts';
 

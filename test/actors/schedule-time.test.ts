@@ -1,6 +1,6 @@
 /** Tests that a period of a schedule runs once on the night of a clock change, in any time zone. */
 import { expect, test } from 'vitest';
-import { createLocalTimeConverter } from '../../actors/bus/clock.ts';
+import { createLocalTimeConverter } from '../../actors/district/time/local-time.ts';
 import { readScheduleTime } from '../../actors/district/time/schedule-time.ts';
 import { findScheduledPlan } from '../../protocol/district/schedule.ts';
 

@@ -3,8 +3,8 @@
  * time zone of the leader's host.
  */
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { createLocalTimeConverter } from '../../actors/bus/clock.ts';
 import { createNode } from '../../actors/district/node/node.ts';
+import { createLocalTimeConverter } from '../../actors/district/time/local-time.ts';
 import { volatileStore } from '../../actors/io/storage.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';

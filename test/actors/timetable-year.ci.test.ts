@@ -3,7 +3,7 @@
  * leader's plan must match a reference calendar that shares no code with the product.
  */
 import { expect, test } from 'vitest';
-import { createLocalTimeConverter, getDayNames } from '../../actors/bus/clock.ts';
+import { createLocalTimeConverter, getDayNames } from '../../actors/district/time/local-time.ts';
 import { coordinationMachine } from '../../machines/signals/coordination/coordination.ts';
 import { selectNextPlan } from '../../machines/signals/coordination/plan-selection.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';

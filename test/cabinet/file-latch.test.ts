@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { latchFile, readLatch, writeLatch } from '../../cabinet/file-latch.ts';
-import { createDiskLatch } from '../../runtime/io/disk.ts';
+import { createDiskLatch } from '../../runtime/district/io/disk-latch.ts';
 import { temporaryFolder } from './quick-district.ts';
 
 test('the cause of a latch stays on disk until the latch is cleared', async () => {

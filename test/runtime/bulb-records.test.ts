@@ -13,10 +13,10 @@ import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { latchFile, writeLatch } from '../../cabinet/file-latch.ts';
 import { fileHardware } from '../../cabinet/hardware/file-hardware.ts';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
+import { createDiskLatch, latchFolder } from '../../runtime/district/io/disk-latch.ts';
 import { DriverCommandRecord } from '../../runtime/district/lamp-driver/driver-command-record.ts';
 import { locateDescription } from '../../runtime/district/lamp-driver/driver-descriptions.ts';
-import { latchFolder } from '../../runtime/files/state-folder.ts';
-import { createDiskLatch, waitForDiskIdle } from '../../runtime/io/disk.ts';
+import { waitForDiskIdle } from '../../runtime/io/disk.ts';
 import { temporaryFolder } from '../cabinet/quick-district.ts';
 import { crossroad } from '../e2e/crossroads.ts';
 

@@ -30,7 +30,7 @@ const CLUSTER = { cluster: 'library/cluster.ts' };
 /** The programs that are started by their path. `resolveProgram` finds them in `dist/bin`. */
 const PROGRAMS = [
   'runtime/district/io/district-program.ts',
-  'runtime/io/io-program.ts',
+  'runtime/district/io/io-program.ts',
   'xstate-tools/test-generator/command/module-job.ts',
   'xstate-tools/test-generator/command/vitest-program.ts',
 ];

@@ -1,5 +1,5 @@
 /** Generates the tables of alarms in docs/reference/alarms.md. */
-import { type AlarmDefinition, alarmTable } from '../../protocol/alarm-table.ts';
+import { type AlarmDefinition, alarmTable } from '../../protocol/district/alarm-table.ts';
 
 const SUBJECT_NAMES: Readonly<Record<AlarmDefinition['subject'], string>> = {
   none: '',

@@ -18,14 +18,13 @@ import { INCLUDE_DEPTH_MAX } from '../../formats/sumo/scenario.ts';
 import { UTDF_BYTES_MAX, UTDF_LINES_MAX } from '../../formats/synchro/utdf/utdf-decoding.ts';
 import { PART_BYTES_MAX } from '../../protocol/district/check-sizes.ts';
 import * as district from '../../protocol/district/district.ts';
+import { JSON_LIMITS, type JsonKind } from '../../protocol/district/file-limits.ts';
 import {
   JSON_ENTRIES_MAX,
   JSON_LEVELS_MAX,
-  JSON_LIMITS,
-  type JsonKind,
   MEGABYTE,
   SMALL_FILE_BYTES_MAX,
-} from '../../protocol/district/file-limits.ts';
+} from '../../protocol/file-limits.ts';
 import { PIPE_BYTES_MAX } from '../../runtime/files/pipe-copy.ts';
 import { EXPANSION_MAX, FREE_EXPANSION_BYTES } from '../../runtime/files/text-stream.ts';
 
@@ -45,7 +44,7 @@ const formatBytes = (bytes: number): string => formatMegabytes(bytes / MEGABYTE)
 const formatLength = (length: number): string => formatCount(length, 'characters');
 
 const jsonRow = (file: string, kind: JsonKind, ...counts: string[]): Row => {
-  const { bytes, values, intersections } = JSON_LIMITS[kind];
+  const { bytes, values, list } = JSON_LIMITS[kind];
   return {
     file,
     size: formatBytes(bytes),
@@ -53,7 +52,7 @@ const jsonRow = (file: string, kind: JsonKind, ...counts: string[]): Row => {
     counts: [
       formatCount(values, 'values'),
       formatCount(JSON_ENTRIES_MAX, 'in one list'),
-      ...(intersections ? [formatCount(intersections, 'intersections')] : []),
+      ...(list ? [formatCount(list.entriesMax, list.key)] : []),
       ...counts,
     ],
   };

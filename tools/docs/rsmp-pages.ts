@@ -8,7 +8,7 @@ import { statuses } from '../../gateways/rsmp/exchange-list/statuses.ts';
 import type { VersionRange } from '../../gateways/rsmp/exchange-list/versions.ts';
 import { alarmMachine } from '../../gateways/rsmp/session/alarm.ts';
 import { sessionMachine } from '../../gateways/rsmp/session/session.ts';
-import { alarmTable } from '../../protocol/alarm-table.ts';
+import { alarmTable } from '../../protocol/district/alarm-table.ts';
 import { readChart } from '../../visualizer/views/statecharts/read-chart.ts';
 import { formatMermaid } from './mermaid.ts';
 

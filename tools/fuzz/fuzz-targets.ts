@@ -15,6 +15,7 @@ import {
 import { decode, encode } from '../../protocol/cluster/codec.ts';
 import type { Message } from '../../protocol/cluster/messages.ts';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
+import { JSON_LIMITS } from '../../protocol/district/file-limits.ts';
 import { journalSchema } from '../../protocol/district/journal/journal.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
 import { parseBytes } from '../../runtime/files/json-text.ts';
@@ -163,7 +164,7 @@ const district: FuzzTarget = {
   ],
   run: (bytes) => {
     try {
-      const { value, list } = parseBytes('file', bytes, 'district');
+      const { value, list } = parseBytes('file', bytes, JSON_LIMITS.district);
       const result = checkDistrict(value);
       if ('problems' in result)
         assert(

@@ -24,7 +24,7 @@ assertDeliveryOrder(Object.keys(nodeMachines));
 const NODE: NodeKind = {
   supervisor: nodeMachine,
   machines: nodeMachines,
-  watchers: Object.values(nodeWatchers),
+  watchers: nodeWatchers,
   forecast: computeNodeForecast,
   readStatusValues: (stateOf) => collectStatusValues((name) => statusReaders[name](stateOf)),
   readPlanning: (stateOf) => {

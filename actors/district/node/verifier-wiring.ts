@@ -1,4 +1,6 @@
 /** Runs a cabinet's verifier (`command-verification/`) on its node's bus, key records and alarms. */
+
+import type { WatchedEvent } from '../../../machines/district/alarms/watcher.ts';
 import type { BusEvent, Emitted } from '../../../protocol/cluster/event.ts';
 import type { MessageAuthenticator } from '../../../protocol/cluster/message-authentication.ts';
 import type { Command } from '../../../protocol/district/log/log-commands.ts';
@@ -40,8 +42,10 @@ export const connectVerifier = (
   let recheckTimer: unknown;
   const publish = (emits: readonly Emitted[]) => {
     for (const event of emits) wiring.send(event, 'verifier');
-    if (keys.isEnforced)
-      alarms.observe({ type: 'verifier.judged', findings: listFindings(verifier, keys) });
+    if (!keys.isEnforced) return;
+    const findings = listFindings(verifier, keys);
+    const observation: WatchedEvent = { type: 'verifier.judged', findings, at: clock.now() };
+    alarms.onEvent(observation);
   };
   const recheck = () => {
     recheckTimer = undefined;

@@ -10,7 +10,8 @@ import {
   type LocalClock,
 } from '../../../protocol/cluster/time-base.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
-import { type Clock, createLocalTimeConverter, type LocalTime } from '../../bus/clock.ts';
+import type { Clock } from '../../bus/clock.ts';
+import { createLocalTimeConverter, type LocalTime } from './local-time.ts';
 import type { MajorityClock } from './majority-clock.ts';
 import {
   findClockChange,

@@ -3,7 +3,7 @@
  * daylight saving time, where each period of a schedule must still run exactly once.
  */
 import type { Days } from '../../../protocol/district/calendar.ts';
-import { createLocalTimeConverter, getDayNames, type LocalTime } from '../../bus/clock.ts';
+import { createLocalTimeConverter, getDayNames, type LocalTime } from './local-time.ts';
 
 const MINUTE_MS = 60_000;
 /** No time zone changes its clocks by more than this for daylight saving time. */

@@ -1,6 +1,6 @@
 /** Reads a detector configuration file, and reports the detectors that yield no results. */
 import type { ReportActivity } from '../../../protocol/activity.ts';
-import { MEGABYTE } from '../../../protocol/district/file-limits.ts';
+import { MEGABYTE } from '../../../protocol/file-limits.ts';
 import { type Detector, PURPOSES } from '../detectors.ts';
 import { quote } from '../formats/cells.ts';
 import {

@@ -1,5 +1,5 @@
 /** Converts errors from reading an event log or a detector file into user-facing errors. */
-import { unreadableFileError } from '../../../runtime/district/files/district-file.ts';
+import { unreadableFileError } from '../../../runtime/files/file-content.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { TextFileError } from '../../../runtime/files/text-file-error.ts';
 import { LogError } from '../log-error.ts';

@@ -2,7 +2,7 @@
  * Converts Unix time to local time at the intersection. Logs use local time without a UTC offset,
  * because engineers compare signals by time of day.
  */
-import { createLocalMsConverter } from '../../../actors/bus/clock.ts';
+import { createLocalMsConverter } from '../../../actors/district/time/local-time.ts';
 
 /**
  * How long a UTC offset is cached, in milliseconds. Time zones change their offsets only on

@@ -2,7 +2,7 @@
  * Implements `greenwave export --sumo`: exports a district's signal programs for a SUMO network.
  */
 import type { District } from '../../../protocol/district/resolved-district.ts';
-import { unreadableFileError } from '../../../runtime/district/files/district-file.ts';
+import { unreadableFileError } from '../../../runtime/files/file-content.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { TextFileError } from '../../../runtime/files/text-file-error.ts';
 import { readActuatedControllers } from '../../synchro/utdf/actuation.ts';

@@ -3,7 +3,7 @@ import type { Problem } from '../../../protocol/assert.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { streetOf } from '../../../protocol/district/queries.ts';
 import { formatList } from '../../../protocol/list-text.ts';
-import { problemsError } from '../../../runtime/district/files/district-file.ts';
+import { problemsError } from '../../../runtime/files/json-text.ts';
 import { pluralise } from '../../../runtime/pluralise.ts';
 import type { Warning } from '../../import/imported-district.ts';
 import type { SumoNetwork } from '../network/sumo-network.ts';

@@ -1,5 +1,5 @@
 /** Decodes a UTDF file or a volume file within their limits, for the commands and the web UI. */
-import { MEGABYTE } from '../../../protocol/district/file-limits.ts';
+import { MEGABYTE } from '../../../protocol/file-limits.ts';
 import { EncodingError, InputDecoder } from '../../../protocol/input-text.ts';
 import { detectCodePage, type WarnOfGuess } from '../../csv/code-page.ts';
 import { LineSplitter } from '../../csv/lines.ts';

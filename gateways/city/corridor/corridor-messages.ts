@@ -5,9 +5,10 @@
  * obtain the plan from any other gateway. All offsets are relative to the Unix epoch, so a plan
  * needs no time reference of its own, and two districts with the same inputs propose the same plan.
  */
+
+import { idSchema } from '../../../protocol/cluster/id.ts';
 import {
   borderSchema,
-  idSchema,
   intersectionSchema,
   linkSchema,
 } from '../../../protocol/district/district.ts';

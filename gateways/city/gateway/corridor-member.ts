@@ -7,7 +7,7 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import type { NatsConnection } from '@nats-io/transport-node';
 import { type Actor, createActor } from 'xstate';
-import { createLocalTimeConverter } from '../../../actors/bus/clock.ts';
+import { createLocalTimeConverter } from '../../../actors/district/time/local-time.ts';
 import { readScheduleTime } from '../../../actors/district/time/schedule-time.ts';
 import { createAdoptCommand } from '../../../protocol/district/log/free-plans.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';

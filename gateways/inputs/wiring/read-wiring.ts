@@ -6,10 +6,11 @@ import {
   type WiringFile,
   wiringSchema,
 } from '../../../protocol/cabinet/wiring-table.ts';
-import { findSchemaProblems } from '../../../protocol/district/check-district.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { schemaCheck } from '../../../protocol/schema-check.ts';
-import { parseFile, problemsError } from '../../../runtime/district/files/district-file.ts';
+import { findSchemaProblems } from '../../../protocol/schema-problems.ts';
+import { parseFile } from '../../../runtime/district/files/district-file.ts';
+import { problemsError } from '../../../runtime/files/json-text.ts';
 import type { ReportMistake } from './entry-checks.ts';
 import { resolveAddress } from './resolve-address.ts';
 import { findUndetectedGroups, presenceLanesOf, resolveSensor } from './resolve-sensor.ts';

@@ -3,9 +3,9 @@
  * that has stopped reporting stay active, because nothing is known about their end.
  */
 
-import { definitionOf } from '../../../protocol/alarm-table.ts';
 import { applyAlarmChange, type DistrictAlarm } from '../../../protocol/alarms.ts';
 import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
+import { definitionOf } from '../../../protocol/district/alarm-table.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import { concernsIntersection } from '../../../protocol/district/status/alarm-rows.ts';

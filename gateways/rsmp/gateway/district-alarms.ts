@@ -1,10 +1,11 @@
 /** Maps the active alarms of a district to the SXL alarms of one intersection. */
-import { definitionOf } from '../../../protocol/alarm-table.ts';
+
 import type { DistrictAlarm } from '../../../protocol/alarms.ts';
 import {
   CROSSING_SENSOR_PREFIX,
   type SensorFault,
 } from '../../../protocol/cabinet/sensor-readings.ts';
+import { definitionOf } from '../../../protocol/district/alarm-table.ts';
 import { isInVersionRange, type SxlVersion } from '../exchange-list/versions.ts';
 import {
   type AlarmId,

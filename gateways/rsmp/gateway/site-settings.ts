@@ -5,9 +5,10 @@ import type { ConnectionOptions } from 'node:tls';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { numbersOf } from '../../../protocol/district/numbers.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
+import { latchFolder } from '../../../runtime/district/io/disk-latch.ts';
 import { readInputFile } from '../../../runtime/files/file-content.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
-import { latchFolder, prepareStateFolder } from '../../../runtime/files/state-folder.ts';
+import { prepareStateFolder } from '../../../runtime/files/state-folder.ts';
 import { commands } from '../exchange-list/commands.ts';
 import { statuses } from '../exchange-list/statuses.ts';
 import {

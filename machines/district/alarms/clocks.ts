@@ -1,7 +1,8 @@
 /** Compares the hosts' clocks periodically, and raises an alarm that names each wrong one. */
 import { formatClockOffset } from '../../../protocol/time-span.ts';
+import { endOthers } from '../../cluster/alarms/watcher.ts';
 import type { ClockFault } from '../time-base/majority-time.ts';
-import { endOthers, raise, type Watcher } from './watcher.ts';
+import { raise, type Watcher } from './watcher.ts';
 
 const COMPARISON_INTERVAL_MS = 5_000;
 

@@ -5,7 +5,8 @@ import {
   type LossStatus,
   mayHaveLostOrder,
 } from '../../../protocol/district/status/startup-status.ts';
-import { end, raise, type Watcher } from './watcher.ts';
+import { end } from '../../cluster/alarms/watcher.ts';
+import { raise, type Watcher } from './watcher.ts';
 
 const describeLoss = (status: LossStatus, intersection: string): string =>
   `${status}: ${describeStartupStatus(status)}, so it shows no green. To end the wait, ${describeRemedy(status, intersection)}`;

@@ -2,10 +2,12 @@
  * Raises an alarm when signals are out of service although nobody has ordered it. Many safety rules
  * withhold a green, so this watches their common result instead of each rule.
  */
-import type { AlarmKind } from '../../../protocol/alarm-table.ts';
+
 import { isFlashing, isOutOfService } from '../../../protocol/cabinet/lamp.ts';
+import type { AlarmKind } from '../../../protocol/district/alarm-table.ts';
 import { orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
-import { end, isActive, type NodeView, raise, type Step, type Watcher } from './watcher.ts';
+import { end, isActive, type Step } from '../../cluster/alarms/watcher.ts';
+import { type NodeView, raise, type Watcher } from './watcher.ts';
 
 /**
  * After joining, a shared intersection flashes for `rightHorizonMs`. The alarm waits this much

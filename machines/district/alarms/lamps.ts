@@ -3,7 +3,8 @@ import { describeOldDriver } from '../../../protocol/cabinet/driver-features.ts'
 import { isOutOfService } from '../../../protocol/cabinet/lamp.ts';
 import { LATCHED_PREFIX, parseRefusalCode } from '../../../protocol/cabinet/latch-refusal.ts';
 import { orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
-import { end, isActive, type NodeView, raise, type Watcher } from './watcher.ts';
+import { end, isActive } from '../../cluster/alarms/watcher.ts';
+import { type NodeView, raise, type Watcher } from './watcher.ts';
 
 interface Lamps {
   readonly isFlashOrdered: boolean;

@@ -1,4 +1,4 @@
-/** Raises the alarms about merges: one that is blocked, and values that an operator must decide on. */
+/** Raises `mergeConflict` while a merge has left values that an operator must decide on. */
 
 import {
   ACCEPT_MERGE_COMMAND,
@@ -8,7 +8,8 @@ import type { State } from '../../../protocol/district/log/log-commands.ts';
 import { MERGE_SUBJECT } from '../../../protocol/district/log/merge-record.ts';
 import { formatStoredText } from '../../../protocol/district/log/order-text.ts';
 import { suggestCommand } from '../../../protocol/suggested-command.ts';
-import { end, type NodeView, raise, type Watcher } from './watcher.ts';
+import { end } from '../../cluster/alarms/watcher.ts';
+import { type NodeView, raise, type Watcher } from './watcher.ts';
 
 const CONFLICT_REMEDY = `see ${suggestCommand(HISTORY_COMMAND)}, then give the command that should apply, or run ${suggestCommand(ACCEPT_MERGE_COMMAND)}`;
 
@@ -36,10 +37,6 @@ const compareConflicts = ({ state }: { readonly state?: State }, _: NodeView, kn
 export const mergesWatcher: Watcher<'merges', Merges> = {
   initial: { conflicts: '' },
   on: {
-    'merge.blocked': ({ reason }) => ({
-      changes: [raise('mergeBlocked', { cause: 'mergeRefused', reason })],
-    }),
-    'merge.unblocked': () => ({ changes: [end('mergeBlocked')] }),
     'replica.committed': compareConflicts,
     'replica.restored': compareConflicts,
   },

@@ -1,6 +1,7 @@
 /** Raises the alarms about orders and preemptions whose remaining time is unknown. */
 import { formatOverride } from '../../../protocol/district/log/order-text.ts';
-import { end, raise, type Watcher } from './watcher.ts';
+import { end } from '../../cluster/alarms/watcher.ts';
+import { raise, type Watcher } from './watcher.ts';
 
 export const ordersWatcher: Watcher<'orders'> = {
   initial: null,

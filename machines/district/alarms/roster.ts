@@ -4,26 +4,16 @@
  * after a power cut. An absent node may only be cut off, so no reason says that it is down.
  */
 
-import type { CauseOf } from '../../../protocol/alarm-table.ts';
+import type { CauseOf } from '../../../protocol/district/alarm-table.ts';
 import { ALARMS_MAX } from '../../../protocol/alarms.ts';
-import {
-  describeLostSignals,
-  hasFallbackCycle,
-} from '../../../protocol/cabinet/fallback-notice.ts';
+import { describeLostSignals, hasFallbackCycle } from '../../../protocol/cabinet/fallback-notice.ts';
 import { isRetired, isVacant } from '../../../protocol/cluster/roster.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
 import { intersectionsOf } from '../../../protocol/district/log/roster.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
-import {
-  end,
-  endOthers,
-  isActive,
-  type NodeView,
-  type RosterView,
-  raise,
-  type Watcher,
-} from './watcher.ts';
+import { end, endOthers, isActive, type RosterView } from '../../cluster/alarms/watcher.ts';
+import { type NodeView, raise, type Watcher } from './watcher.ts';
 
 /** Time for a node that has joined a cluster to discover its peers. */
 const DISCOVERY_MS = 10_000;

@@ -1,6 +1,7 @@
 /** Raises the alarms about single sensors, and about an intersection without any readings. */
 import { CROSSING_SENSOR_PREFIX } from '../../../protocol/cabinet/sensor-readings.ts';
-import { end, isActive, type NodeView, raise, type Watcher } from './watcher.ts';
+import { end, isActive } from '../../cluster/alarms/watcher.ts';
+import { type NodeView, raise, type Watcher } from './watcher.ts';
 
 const endSilence = (node: NodeView) =>
   isActive(node, 'sensorsSilent')

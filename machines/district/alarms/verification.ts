@@ -1,7 +1,8 @@
 /** Raises the alarms about commands that a cabinet's verifier refuses, or whose key is revoked. */
 import { formatLogCommand } from '../../../protocol/district/log/command-traits.ts';
 import { formatOverride } from '../../../protocol/district/log/order-text.ts';
-import { end, type Findings, raise, type Watcher } from './watcher.ts';
+import { end } from '../../cluster/alarms/watcher.ts';
+import { type Findings, raise, type Watcher } from './watcher.ts';
 
 /** A node that catches up passes old states, whose commands no revocation lists. */
 const ALARM_DELAY_MS = 1_000;

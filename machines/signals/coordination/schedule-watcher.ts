@@ -3,7 +3,7 @@
  * that plan is due. Only the leader's district file decides what runs, so the leader reports.
  */
 
-import type { CauseOf } from '../../../protocol/alarm-table.ts';
+import type { CauseOf } from '../../../protocol/district/alarm-table.ts';
 import { ALARMS_MAX } from '../../../protocol/alarms.ts';
 import type { Command } from '../../../protocol/district/log/log-commands.ts';
 import { intersectionsOf } from '../../../protocol/district/log/roster.ts';
@@ -12,7 +12,8 @@ import { findUnknownPlans } from '../../../protocol/district/plan-timetable.ts';
 import { followsPlan, isShared } from '../../../protocol/district/queries.ts';
 import { listScheduledPlans } from '../../../protocol/district/schedule.ts';
 import { formatList } from '../../../protocol/list-text.ts';
-import { endOthers, type NodeView, raise, type Watcher } from '../../district/alarms/watcher.ts';
+import { endOthers } from '../../cluster/alarms/watcher.ts';
+import { type NodeView, raise, type Watcher } from '../../district/alarms/watcher.ts';
 import type { PlanSources } from '../../district/commands/plan-sources.ts';
 import { findTimingProblem } from './configured-plans.ts';
 

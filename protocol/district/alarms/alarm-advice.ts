@@ -3,14 +3,10 @@
  * reason only passes on the text of a lamp driver, a sensor or a controller. Obstacles give the same
  * remedies.
  */
-import type { AlarmKind } from '../../alarm-table.ts';
+
+import type { AlarmKind } from '../alarm-table.ts';
 import type { Alarm } from '../../alarms.ts';
-import {
-  completeCommands,
-  type Invocation,
-  type SuggestedCommand,
-  suggestCommand,
-} from '../../suggested-command.ts';
+import { completeCommands, type Invocation, type SuggestedCommand, suggestCommand } from '../../suggested-command.ts';
 import { MERGE_SUBJECT } from '../log/merge-record.ts';
 import { createAcceptLossCommand } from '../status/startup-status.ts';
 

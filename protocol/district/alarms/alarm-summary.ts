@@ -9,8 +9,9 @@ import {
   describeLostSignals,
   FALLBACK_EXCEPTIONS,
 } from '../../cabinet/fallback-notice.ts';
+import { formatNames } from '../../list-text.ts';
 import { completeCommands, type Invocation } from '../../suggested-command.ts';
-import { formatAlarm, formatNames, type MergedAlarm } from '../status/alarm-rows.ts';
+import { formatAlarm, type MergedAlarm } from '../status/alarm-rows.ts';
 import { createAcceptLossCommand, describeWait, isWaiting } from '../status/startup-status.ts';
 import { explainAlarm } from './alarm-advice.ts';
 

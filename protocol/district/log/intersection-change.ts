@@ -6,8 +6,9 @@
  * Stored logs hold this form, signatures cover it, and the previous release decodes no other.
  */
 
+import { idSchema } from '../../cluster/id.ts';
 import { type Static, Type } from '../../schema.ts';
-import { GROUPS_MAX, idSchema } from '../district.ts';
+import { GROUPS_MAX } from '../district.ts';
 
 const digest = (description: string) => Type.String({ pattern: '^[0-9a-f]{16}$', description });
 

@@ -8,8 +8,8 @@
  */
 
 import { auditFields } from '../../cluster/audit.ts';
+import { idSchema } from '../../cluster/id.ts';
 import { type Static, Type } from '../../schema.ts';
-import { idSchema } from '../district.ts';
 
 /** Maximum number of operator overrides per intersection. Further overrides are rejected. */
 export const ORDERS_MAX = 300;

@@ -4,8 +4,9 @@
  * multi-value register (Shapiro and others, 2011). `machines/district/registers/register-values.ts` has the rule.
  */
 
+import { idSchema } from '../../cluster/id.ts';
 import { count, type Static, Type } from '../../schema.ts';
-import { GROUPS_MAX, idSchema } from '../district.ts';
+import { GROUPS_MAX } from '../district.ts';
 
 const id = Type.String({ maxLength: 128 });
 

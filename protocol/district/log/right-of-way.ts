@@ -5,8 +5,9 @@
  * leader. `machines/district/commands/right-of-way.ts` contains the rules for granting leases.
  */
 
+import { idSchema } from '../../cluster/id.ts';
 import { count, type Static, Type } from '../../schema.ts';
-import { idSchema, STAGES_MAX } from '../district.ts';
+import { STAGES_MAX } from '../district.ts';
 
 const timestamp = Type.Number({
   description:

@@ -1,19 +1,8 @@
 /** Formats the active alarms of a district for `greenwave status` and the web UI. */
-import { definitionOf } from '../../alarm-table.ts';
+
 import type { Alarm, DistrictAlarm } from '../../alarms.ts';
-
-/** Maximum number of names in a list. The JSON output has them all. */
-const NAMES_MAX = 6;
-
-/** Formats ids in natural order, such as `n2, n3 and n10`. */
-export const formatNames = (ids: readonly string[]): string => {
-  const sorted = ids.toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true }));
-  const names =
-    ids.length > NAMES_MAX
-      ? [...sorted.slice(0, NAMES_MAX - 1), `${ids.length - NAMES_MAX + 1} more`]
-      : sorted;
-  return names.length > 1 ? `${names.slice(0, -1).join(', ')} and ${names.at(-1)}` : names.join();
-};
+import { formatNames } from '../../list-text.ts';
+import { definitionOf } from '../alarm-table.ts';
 
 /** True if the text of an alarm begins with its reporters, because it is about another party. */
 export const isPeerAlarm = (alarm: string): boolean =>

@@ -6,7 +6,7 @@
 import { cabinetSocket, isListening } from '../../../cabinet/host/address.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
-import { formatNames } from '../../../protocol/district/status/alarm-rows.ts';
+import { formatNames } from '../../../protocol/list-text.ts';
 import { OperatorError } from '../../files/operator-error.ts';
 import { isHolderFile } from '../../keys/holders/holder-file.ts';
 import { readAnyKeyFile } from '../../keys/key-file.ts';

@@ -4,7 +4,8 @@
  */
 import { checkCity } from '../../../protocol/district/check-city.ts';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
-import { parseFile, problemsError } from './district-file.ts';
+import { problemsError } from '../../files/json-text.ts';
+import { parseFile } from './district-file.ts';
 
 /** Reads and validates a city file. Throws a single `OperatorError` that lists all problems. */
 export const readCity = (file: string): DistrictFile => {

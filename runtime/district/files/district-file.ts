@@ -6,19 +6,19 @@
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
 import { JSON_LIMITS, type JsonKind } from '../../../protocol/district/file-limits.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
-import { readFileUpTo } from '../../files/file-content.ts';
+import { readFileUpTo, unreadableFileError } from '../../files/file-content.ts';
 import { resolvePackagePath } from '../../files/installation.ts';
-import { createSizeError, type ParsedFile, parseBytes } from '../../files/json-text.ts';
+import {
+  createSizeError,
+  type ParsedFile,
+  parseBytes,
+  problemsError,
+} from '../../files/json-text.ts';
 import { OperatorError } from '../../files/operator-error.ts';
-import { formatReadError } from '../../files/system-errors.ts';
 import { warnOfTimeZone } from './district-warnings.ts';
 
 /** The path of the example district that ships with the package. */
 export const shippedDistrict = resolvePackagePath('districts/arterial.json');
-
-/** Converts a file system error from reading `file` into an `OperatorError`. */
-export const unreadableFileError = (file: string, error: unknown): OperatorError =>
-  new OperatorError(formatReadError(file, error));
 
 /**
  * Reads a JSON file. Throws an `OperatorError` with the position of the first syntax error.
@@ -31,21 +31,8 @@ export const parseFile = (file: string, kind: JsonKind): ParsedFile => {
   } catch (error) {
     throw unreadableFileError(file, error);
   }
-  if (!bytes) throw createSizeError(file, kind);
-  return parseBytes(file, bytes, kind);
-};
-
-/** Maximum number of problems that one error message lists, to keep it readable. */
-const PROBLEMS_SHOWN_MAX = 40;
-
-/** Creates a single error that lists the problems of a file. */
-export const problemsError = (file: string, list: readonly string[], consequence: string) => {
-  const count = list.length === 1 ? '1 problem' : `${list.length} problems`;
-  const shown = list.slice(0, PROBLEMS_SHOWN_MAX);
-  const more = list.length > shown.length ? [`  and ${list.length - shown.length} more`] : [];
-  return new OperatorError(
-    `${file} has ${count}; ${consequence}:\n${[...shown, ...more].join('\n')}`,
-  );
+  if (!bytes) throw createSizeError(file, JSON_LIMITS[kind]);
+  return parseBytes(file, bytes, JSON_LIMITS[kind]);
 };
 
 /**

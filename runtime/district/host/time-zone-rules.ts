@@ -4,7 +4,8 @@
  */
 import { readdir, readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { type Clock, createLocalTimeConverter } from '../../../actors/bus/clock.ts';
+import type { Clock } from '../../../actors/bus/clock.ts';
+import { createLocalTimeConverter } from '../../../actors/district/time/local-time.ts';
 import { formatUtcOffset, resolveTimeZone } from '../../../protocol/district/time-zone.ts';
 import { parseZoneinfo, type ZoneRules } from './zoneinfo.ts';
 

@@ -7,8 +7,8 @@ import type { CommandRecord, CommandRecordStore } from '../../../cabinet/command
 import { latchFile } from '../../../cabinet/file-latch.ts';
 import type { Latch } from '../../../cabinet/latch.ts';
 import { canonicalJson, digestOf } from '../../../protocol/digest.ts';
-import { latchFolder } from '../../files/state-folder.ts';
 import { readAtStartUp, submitWithTimeout } from '../../io/disk.ts';
+import { latchFolder } from '../io/disk-latch.ts';
 import {
   type BulbRecord,
   type FoundRecord,
@@ -131,9 +131,9 @@ export class DriverCommandRecord implements CommandRecordStore {
 
   #writeFile(file: string, text: string | undefined): void {
     submitWithTimeout({
-      kind: 'writeLatch',
+      kind: 'writeText',
       file,
-      ...(text !== undefined && { reason: text }),
+      ...(text !== undefined && { text }),
     }).catch(({ message }: Error) =>
       this.#report(`${file} cannot be written: ${message}; repair that disk`),
     );

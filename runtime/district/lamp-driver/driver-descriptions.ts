@@ -16,7 +16,10 @@ import { findHazards, stopsSignals } from '../../../protocol/district/hazards.ts
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { schemaCheck } from '../../../protocol/schema-check.ts';
 import { prepareStateFolder } from '../../files/state-folder.ts';
-import { readAtStartUp, submitWithTimeout } from '../../io/disk.ts';
+import { readAtStartUp, submitWithTimeout, withDiskTimeout } from '../../io/disk.ts';
+import { getIoProcess } from '../../io/io-process.ts';
+import type { IntersectionJob } from '../io/intersection-job.ts';
+import { runIntersectionJob } from '../io/intersection-job.ts';
 
 export interface DescriptionOptions {
   /** The directory of the latch files. */
@@ -108,17 +111,16 @@ export const createDescriptions = (
     remember: (intersection) => {
       if (last && digestOf(last) === digestOf(intersection)) return;
       last = intersection;
-      // A latch file is text that is replaced atomically, which is all that is needed here.
-      submitWithTimeout({ kind: 'writeLatch', file: path, reason: JSON.stringify(last) }).catch(
+      submitWithTimeout({ kind: 'writeText', file: path, text: JSON.stringify(last) }).catch(
         ({ message }: Error) => report(`the description of ${id} cannot be persisted: ${message}`),
       );
     },
     ...(file !== undefined && {
       readFile: async () => {
         const known = realIn && { installed: last ?? current };
-        return JSON.parse(
-          (await submitWithTimeout({ kind: 'readIntersection', file, id, ...known })) ?? '',
-        );
+        const job: IntersectionJob = { kind: 'readIntersection', file, id, ...known };
+        const reading = getIoProcess()?.submit(job) ?? runIntersectionJob(job);
+        return JSON.parse((await withDiskTimeout(reading)) ?? '');
       },
     }),
   };

@@ -20,11 +20,12 @@ import type { District } from '../../../protocol/district/resolved-district.ts';
 import { ignoreErrors } from '../../../protocol/ignore-errors.ts';
 import type { ParsedFile } from '../../files/json-text.ts';
 import { OperatorError, UnavailableError } from '../../files/operator-error.ts';
-import { latchFolder, stateFolder } from '../../files/state-folder.ts';
+import { stateFolder } from '../../files/state-folder.ts';
 import { submitWithTimeout } from '../../io/disk.ts';
 import { readKeyring } from '../../keys/keyring.ts';
 import { selectIntersections } from '../files/intersection-selection.ts';
 import { readStartUpDistrict } from '../files/start-up-district.ts';
+import { latchFolder } from '../io/disk-latch.ts';
 import {
   isStoredByDriver,
   locateDescription,
@@ -152,7 +153,7 @@ export const rememberStart = async (
   const file = locateDescription(latch ?? latchFolder(district), intersection.id, START_EXTENSION);
   const reason = JSON.stringify({ pins: resolve(pins), name, discovery, intersection });
   // The driver has reported an unusable directory already.
-  await submitWithTimeout({ kind: 'writeLatch', file, reason }).catch(() => {});
+  await submitWithTimeout({ kind: 'writeText', file, text: reason }).catch(() => {});
 };
 
 /** Returns a district with the selected intersections as they last started on these pins. */

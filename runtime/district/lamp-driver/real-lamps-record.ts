@@ -12,8 +12,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { CabinetError } from '../../../cabinet/host/address.ts';
 import { queryDriverProcess } from '../../../cabinet/host/monitored-socket.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
-import { latchFolder } from '../../files/state-folder.ts';
 import { submitWithTimeout } from '../../io/disk.ts';
+import { latchFolder } from '../io/disk-latch.ts';
 
 /** Interval at which a driver of simulated lamps looks for the record. */
 const POLL_INTERVAL_MS = 500;
@@ -68,7 +68,7 @@ export const claimForRealLamps = async (
 /** Resolves to true if the record is new. A service may have no state directory, and needs none. */
 const writeRecord = async (file: string, id: string): Promise<boolean> =>
   !(await exists(file)) &&
-  submitWithTimeout({ kind: 'writeLatch', file, reason: `${id} has real lamps` }).then(
+  submitWithTimeout({ kind: 'writeText', file, text: `${id} has real lamps` }).then(
     () => true,
     () => false,
   );

@@ -21,13 +21,14 @@ import type { LampsShowing } from '../../../protocol/cabinet/lamp-driver-lines.t
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../files/operator-error.ts';
-import { latchFolder, prepareStateFolder } from '../../files/state-folder.ts';
+import { prepareStateFolder } from '../../files/state-folder.ts';
 import { waitForDiskIdle } from '../../io/disk.ts';
 import { openIo } from '../../io/io-process.ts';
 import { disableSignalDefaults } from '../../io/stop-signals.ts';
 import type { Keyring } from '../../keys/authentication/keyring.ts';
 import { readKeyring, watchKeyFile } from '../../keys/keyring.ts';
 import { hostUptimeMs, watchSuspension } from '../../suspend-detector.ts';
+import { latchFolder } from '../io/disk-latch.ts';
 import { DriverKeyring } from './driver-keys.ts';
 import { DriverStoredState } from './driver-stored-state.ts';
 import { assertAccepted } from './real-lamps-gate.ts';

@@ -17,7 +17,7 @@ import type { Intersection } from '../../../protocol/district/district.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { suggestCommand } from '../../../protocol/suggested-command.ts';
 import { OperatorError } from '../../files/operator-error.ts';
-import { latchFolder } from '../../files/state-folder.ts';
+import { latchFolder } from '../io/disk-latch.ts';
 import { findBulbRecords, revisionOf } from './bulb-records.ts';
 import { assertCanDrivePins } from './lamp-hardware.ts';
 

@@ -4,8 +4,9 @@ import type { Timing } from '../../../protocol/cluster/timing.ts';
 import { checkDistrict, validateTimingSchema } from '../../../protocol/district/check-district.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { ParsedFile } from '../../files/json-text.ts';
+import { problemsError } from '../../files/json-text.ts';
 import { OperatorError } from '../../files/operator-error.ts';
-import { parseFile, problemsError } from '../files/district-file.ts';
+import { parseFile } from '../files/district-file.ts';
 
 type Problems = Parameters<ParsedFile['list']>[0];
 

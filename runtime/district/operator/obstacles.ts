@@ -17,7 +17,6 @@ import type { Intersection } from '../../../protocol/district/district.ts';
 import { type Order, orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
 import { formatOverride } from '../../../protocol/district/log/order-text.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
-import { formatNames } from '../../../protocol/district/status/alarm-rows.ts';
 import { describeMode } from '../../../protocol/district/status/control-mode.ts';
 import type { Obstacle } from '../../../protocol/district/status/obstacle.ts';
 import {
@@ -27,6 +26,7 @@ import {
   findWait,
   isWaiting,
 } from '../../../protocol/district/status/startup-status.ts';
+import { formatNames } from '../../../protocol/list-text.ts';
 import { countToleratedFailures } from '../../../protocol/quorum-status.ts';
 import { suggestCommand } from '../../../protocol/suggested-command.ts';
 import { formatTimeSpan } from '../../../protocol/time-span.ts';

@@ -2,7 +2,9 @@
  * Computes when an operator override expires: after a duration, or at a given time in the
  * district's time zone.
  */
-import { createLocalTimeConverter, realClock } from '../../../actors/bus/clock.ts';
+
+import { realClock } from '../../../actors/bus/clock.ts';
+import { createLocalTimeConverter } from '../../../actors/district/time/local-time.ts';
 import { findClockChange, findZoneMs } from '../../../actors/district/time/schedule-time.ts';
 import { CLOCK_TOLERANCE_MS } from '../../../protocol/cluster/time-base.ts';
 import { forcedMsMax } from '../../../protocol/district/queries.ts';

@@ -6,8 +6,9 @@ import type { DistrictFile } from '../../../protocol/district/district.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { ParsedFile } from '../../files/json-text.ts';
+import { problemsError } from '../../files/json-text.ts';
 import { OperatorError } from '../../files/operator-error.ts';
-import { parseFile, problemsError, readDistrict } from '../files/district-file.ts';
+import { parseFile, readDistrict } from '../files/district-file.ts';
 
 export type Problems = Parameters<ParsedFile['list']>[0];
 

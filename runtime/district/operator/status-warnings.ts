@@ -2,8 +2,8 @@
 
 import { isOutdatedNode, OUTDATED_REMEDY } from '../../../protocol/cluster/required-features.ts';
 import { CLOCK_TOLERANCE_MS } from '../../../protocol/cluster/time-base.ts';
-import { formatNames } from '../../../protocol/district/status/alarm-rows.ts';
 import { formatObstacle } from '../../../protocol/district/status/obstacle.ts';
+import { formatNames } from '../../../protocol/list-text.ts';
 import { formatClockOffset } from '../../../protocol/time-span.ts';
 import type { ClusterStatus, DistrictStatus, NodeStatus } from './district-status.ts';
 import { describeLostContact, describeNoConnection } from './obstacles.ts';

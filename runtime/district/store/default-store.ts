@@ -4,8 +4,8 @@
  */
 import { join } from 'node:path';
 import type { District } from '../../../protocol/district/resolved-district.ts';
-import { latchFolder } from '../../files/state-folder.ts';
 import { isTrial, type KeyOptions } from '../../keys/keyring.ts';
+import { latchFolder } from '../io/disk-latch.ts';
 
 export interface DataOptions extends KeyOptions {
   /** False for a node without a store. */

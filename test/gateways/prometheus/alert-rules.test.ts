@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { controllerMetricTable } from '../../../gateways/ntcip/monitoring/controller-metrics.ts';
 import { metricTable } from '../../../gateways/prometheus/metric-table.ts';
-import { type AlarmKind, alarmTable } from '../../../protocol/alarm-table.ts';
+import { type AlarmKind, alarmTable } from '../../../protocol/district/alarm-table.ts';
 import { isUrgent } from '../../../protocol/district/status/alarm-rows.ts';
 import { removeFolder } from '../../remove-folder.ts';
 import { ROOT } from '../../source-text.ts';

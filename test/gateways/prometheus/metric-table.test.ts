@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { exposition } from '../../../gateways/prometheus/exposition.ts';
 import type { HostReading } from '../../../gateways/prometheus/host-reader.ts';
 import { metricTable } from '../../../gateways/prometheus/metric-table.ts';
-import { alarmTable } from '../../../protocol/alarm-table.ts';
+import { alarmTable } from '../../../protocol/district/alarm-table.ts';
 import type { NodeStatus, ProcessMetrics } from '../../../protocol/host-status.ts';
 import { readDistrict, shippedDistrict } from '../../../runtime/district/files/district-file.ts';
 import { ROOT } from '../../source-text.ts';

@@ -5,11 +5,8 @@ import {
   type RunningNode,
   summariseAlarms,
 } from '../../../protocol/district/alarms/alarm-summary.ts';
-import {
-  concernsIntersection,
-  formatNames,
-  mergeAlarms,
-} from '../../../protocol/district/status/alarm-rows.ts';
+import { concernsIntersection, mergeAlarms } from '../../../protocol/district/status/alarm-rows.ts';
+import { formatNames } from '../../../protocol/list-text.ts';
 
 /** Each digit of `reporters` and `subjects` is a node, or its intersection. */
 const raise = (alarm: string, reporters: string, subjects: string, fields = {}): DistrictAlarm[] =>

@@ -1,6 +1,6 @@
 /** Tests which plans are scheduled on which days, and which time-of-day ranges conflict. */
 import { describe, expect, test } from 'vitest';
-import { getDayNames } from '../../../actors/bus/clock.ts';
+import { getDayNames } from '../../../actors/district/time/local-time.ts';
 import {
   computePrecedence,
   type Hours,

@@ -7,11 +7,8 @@ import * as fc from 'fast-check';
 import { type ParseError, parse } from 'jsonc-parser';
 import { afterAll, expect, test } from 'vitest';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
-import {
-  JSON_ENTRIES_MAX,
-  JSON_LEVELS_MAX,
-  JSON_LIMITS,
-} from '../../../protocol/district/file-limits.ts';
+import { JSON_LIMITS } from '../../../protocol/district/file-limits.ts';
+import { JSON_ENTRIES_MAX, JSON_LEVELS_MAX } from '../../../protocol/file-limits.ts';
 import { tryParseJson } from '../../../protocol/json.ts';
 import { parseFile } from '../../../runtime/district/files/district-file.ts';
 import { readInputFile } from '../../../runtime/files/file-content.ts';
@@ -44,7 +41,8 @@ test.each([
 ] as const)(
   'a %s file is read at a limit, and refused above it (%#)',
   (kind, build, max, message) => {
-    const read = (size: number) => parseBytes('f', Buffer.from(build(size)), kind).value;
+    const read = (size: number) =>
+      parseBytes('f', Buffer.from(build(size)), JSON_LIMITS[kind]).value;
     expect(read(max)).toBeDefined();
     expect(() => read(max + 1)).toThrow(message);
   },
@@ -104,7 +102,7 @@ test.each([
   [['missing', 0], 1, 1],
 ])('the path %j is at line %i, column %i', (path, line, column) => {
   const text = '{ // note\n "a": {"b": [1, {"c": 2}]},\r\n "b": [[0], {"c": 1}, 2,] }';
-  const { locate } = parseBytes('f', Buffer.from(text), 'district');
+  const { locate } = parseBytes('f', Buffer.from(text), JSON_LIMITS.district);
   expect(locate([{ path, message: '' }])).toEqual([{ line, column }]);
 });
 
@@ -123,5 +121,7 @@ test('a mistake in a long list is reported as it is in a short one', () => {
 
 test('a text with very many comments and trailing commas loses all of them', () => {
   const text = list(60_000, '[1,/**/]');
-  expect(parseBytes('f', Buffer.from(text), 'status').value).toEqual(Array(60_000).fill([1]));
+  expect(parseBytes('f', Buffer.from(text), JSON_LIMITS.status).value).toEqual(
+    Array(60_000).fill([1]),
+  );
 });

@@ -17,7 +17,7 @@ import { streamNetworkText } from '../../../formats/sumo/io/files.ts';
 import { readScenario } from '../../../formats/sumo/scenario.ts';
 import { isUtdfFile } from '../../../formats/synchro/import/import-synchro.ts';
 import { readUtdfChunks, readUtdfText } from '../../../formats/synchro/utdf/utdf-text.ts';
-import { MEGABYTE } from '../../../protocol/district/file-limits.ts';
+import { MEGABYTE } from '../../../protocol/file-limits.ts';
 import { parseFile } from '../../../runtime/district/files/district-file.ts';
 import { readInputFile } from '../../../runtime/files/file-content.ts';
 import { PIPE_MEMORY_BYTES_MAX } from '../../../runtime/files/pipe-copy.ts';

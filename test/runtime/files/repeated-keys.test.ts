@@ -4,13 +4,14 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { JSON_LIMITS } from '../../../protocol/district/file-limits.ts';
 import { readStartUpDistrict } from '../../../runtime/district/files/start-up-district.ts';
 import { isStoredByNode } from '../../../runtime/district/lamp-driver/stored-description.ts';
 import { parseBytes } from '../../../runtime/files/json-text.ts';
 import { createTempFolder } from '../../../tools/bench/processes/scratch.ts';
 import { releasedFile } from '../../released/releases.ts';
 
-const parse = (text: string) => parseBytes('f', Buffer.from(text), 'district').value;
+const parse = (text: string) => parseBytes('f', Buffer.from(text), JSON_LIMITS.district).value;
 
 test.each([
   '{"a":1,\n"a":2}',

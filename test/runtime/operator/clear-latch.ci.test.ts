@@ -9,8 +9,8 @@ import { toEndpoint } from '../../../platform/local-socket.ts';
 import { discoveryDefault } from '../../../protocol/cluster/timing.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { readDistrict } from '../../../runtime/district/files/district-file.ts';
+import { latchFolder } from '../../../runtime/district/io/disk-latch.ts';
 import { clearLatch } from '../../../runtime/district/operator/clear-latch.ts';
-import { latchFolder } from '../../../runtime/files/state-folder.ts';
 import { quickDistrictFile, temporaryFolder } from '../../cabinet/quick-district.ts';
 
 /** Starts a fake lamp driver that passes each connection to a callback. */

@@ -16,7 +16,7 @@ import { readTables, SynchroError } from '../../../formats/synchro/utdf/tables.t
 import { decodeUtdfText } from '../../../formats/synchro/utdf/utdf-decoding.ts';
 import { formatProblemPath, type Problem } from '../../../protocol/assert.ts';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
-import { JSON_BYTES_MAX } from '../../../protocol/district/file-limits.ts';
+import { JSON_BYTES_MAX, JSON_LIMITS } from '../../../protocol/district/file-limits.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { markUnreviewed } from '../../../protocol/district/review-mark.ts';
 import { findTimeZoneWarnings } from '../../../protocol/district/time-zone.ts';
@@ -99,7 +99,7 @@ const reject = (messages: readonly string[]): RejectedFiles => ({
 
 const readDistrictFile = async (file: File): Promise<Draft> => {
   const bytes = await readFileBytes(file, JSON_BYTES_MAX);
-  const { value, locate } = parseBytes(file.name, bytes, 'district');
+  const { value, locate } = parseBytes(file.name, bytes, JSON_LIMITS.district);
   return { format: 'district', content: value, importWarnings: [], locate };
 };
 

@@ -6,6 +6,7 @@ import type { NodeView, WatchedEvent } from '../../../../machines/district/alarm
 import { nodeWatchers } from '../../../../machines/node.ts';
 import type { AlarmChange } from '../../../../protocol/alarms.ts';
 import { lan } from '../../../../protocol/cluster/timing.ts';
+import { alarmTable } from '../../../../protocol/district/alarm-table.ts';
 import { VirtualClock } from '../../../../simulation/district/virtual-clock.ts';
 
 type WithTypeOnly<E> = E extends WatchedEvent ? Pick<E, 'type'> & Partial<E> : never;
@@ -24,7 +25,8 @@ export const createWatchedNode = () => {
   const node: NodeView = {
     id: 'n1',
     intersection: 'x1',
-    district: { expect: 5, fallbackCycle: true },
+    expect: 5,
+    district: { fallbackCycle: true },
     store: { id: 's', isRetired: false },
     timing: lan(),
     get alarms() {
@@ -38,7 +40,12 @@ export const createWatchedNode = () => {
     readAddress: () => undefined,
     compareClocks: () => [],
   };
-  const runner = new AlarmRunner(Object.values(nodeWatchers), alarms, clock, node);
+  const runner = new AlarmRunner(
+    { watchers: nodeWatchers, rules: alarmTable },
+    alarms,
+    clock,
+    node,
+  );
   const see = (...inputs: readonly Input[]) => {
     for (const input of inputs) {
       if (typeof input === 'number') clock.run(clock.now() + input);

@@ -1,6 +1,6 @@
 /** Runs the table of `watcher-cases.ts`. */
 import { describe, expect, test } from 'vitest';
-import { alarmTable } from '../../../../protocol/alarm-table.ts';
+import { alarmTable } from '../../../../protocol/district/alarm-table.ts';
 import { createWatchedNode, type Input } from './watched-node.ts';
 import { watcherCases } from './watcher-cases.ts';
 

@@ -1,7 +1,7 @@
 /** Raises the alarms about a store that cannot be written, or that has entries which the leader lacks. */
-import { end, raise, type Watcher } from './watcher.ts';
+import { type ClusterWatcher, end, raise } from './watcher.ts';
 
-export const storeWatcher: Watcher<'store'> = {
+export const storeWatcher: ClusterWatcher<'store'> = {
   initial: null,
   on: {
     'storage.stalled': ({ reason }) => ({

@@ -6,15 +6,15 @@
  * Another cluster raises one alarm, about its leader if that is heard. The members of a large
  * cluster announce themselves too rarely to be followed one by one.
  */
-import type { CauseOf } from '../../../protocol/alarm-table.ts';
+import type { ClusterAlarmCause } from '../../../protocol/cluster/alarm-rules.ts';
 import type { FactOf } from '../../../protocol/cluster/event.ts';
 import {
+  type ClusterWatcher,
   endOthers,
   isActive,
   isOwnKeyRevoked,
-  type NodeView,
+  type MemberView,
   raise,
-  type Watcher,
 } from './watcher.ts';
 
 /** An outsider is reported with its third periodic announcement. In announcement intervals. */
@@ -49,7 +49,7 @@ const LEADERLESS =
   'voters, then check that the network passes UDP and TCP in both directions';
 
 const raiseOutsider = ({ type, peer, host, port, group, leader }: Sighting) => {
-  const report = (cause: CauseOf<'nodeOutsideCluster'>, fault: string) => {
+  const report = (cause: ClusterAlarmCause<'nodeOutsideCluster'>, fault: string) => {
     const reason = `${peer} at ${host}:${port} is heard, but ${fault}`;
     return raise('nodeOutsideCluster', { about: peer, cause, reason });
   };
@@ -63,13 +63,12 @@ const raiseOutsider = ({ type, peer, host, port, group, leader }: Sighting) => {
   return report('otherCluster', `${role}, and no merge succeeds. ${FIREWALL_ADVICE}`);
 };
 
-const isSilent = ({ timing }: NodeView, silenceMs: number): boolean =>
+const isSilent = ({ timing }: MemberView, silenceMs: number): boolean =>
   silenceMs > SILENT_INTERVALS * timing.announceMs;
 
-const listReportable = ({ cluster, outsiders }: Outsiders, node: NodeView): Sighting[] => {
+const listReportable = ({ cluster, outsiders }: Outsiders, node: MemberView): Sighting[] => {
   // A blocked merge or a revoked key is a known cause, and too few nodes are right to form no cluster.
-  const awaitsMajority =
-    cluster === '' && 2 * (outsiders.length + 1) <= (node.district.expect ?? 1);
+  const awaitsMajority = cluster === '' && 2 * (outsiders.length + 1) <= node.expect;
   if (isActive(node, 'mergeBlocked') || isOwnKeyRevoked(node) || awaitsMajority) return [];
   return outsiders
     .filter(({ firstAt, lastAt }) => lastAt - firstAt >= REPORT_INTERVALS * node.timing.announceMs)
@@ -78,7 +77,7 @@ const listReportable = ({ cluster, outsiders }: Outsiders, node: NodeView): Sigh
 };
 
 /** Forgets the silent outsiders, and reports the lasting ones. */
-const review = ({ at }: { readonly at: number }, node: NodeView, known: Outsiders) => {
+const review = ({ at }: { readonly at: number }, node: MemberView, known: Outsiders) => {
   const outsiders = known.outsiders.filter(({ lastAt }) => !isSilent(node, at - lastAt));
   const state = { ...known, outsiders };
   const subjects = listReportable(state, node);
@@ -90,7 +89,7 @@ const review = ({ at }: { readonly at: number }, node: NodeView, known: Outsider
   };
 };
 
-const record = (sighting: Sighting, node: NodeView, state: Outsiders): Outsiders => {
+const record = (sighting: Sighting, node: MemberView, state: Outsiders): Outsiders => {
   const { peer, group, leader, at } = sighting;
   const key = group === '' ? `peer ${peer}` : `cluster ${group}`;
   // The peer has left any other cluster for which it stood.
@@ -108,7 +107,7 @@ const record = (sighting: Sighting, node: NodeView, state: Outsiders): Outsiders
   return { ...state, outsiders: outsiders.with(outsiders.indexOf(known), updated) };
 };
 
-export const outsidersWatcher: Watcher<'outsiders', Outsiders> = {
+export const outsidersWatcher: ClusterWatcher<'outsiders', Outsiders> = {
   initial: { cluster: '', outsiders: [] },
   on: {
     'genesis.formed': (event, node) => review(event, node, { cluster: event.group, outsiders: [] }),

@@ -1,7 +1,7 @@
 /** Raises `nodeUnreachable` for a peer that runs behind a link which `progress` has found broken. */
-import { end, isOwnKeyRevoked, raise, type Watcher } from './watcher.ts';
+import { type ClusterWatcher, end, isOwnKeyRevoked, raise } from './watcher.ts';
 
-export const linksWatcher: Watcher<'links'> = {
+export const linksWatcher: ClusterWatcher<'links'> = {
   initial: null,
   on: {
     'progress.unreachable': ({ peer, reason }, node) => ({

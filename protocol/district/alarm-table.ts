@@ -3,7 +3,9 @@
  * manual and the check of the Prometheus rules all read this table.
  */
 
-export interface AlarmDefinition {
+import { type AlarmRule, clusterAlarms, type OwnedBy } from '../cluster/alarm-rules.ts';
+
+export interface AlarmDefinition extends AlarmRule {
   /** An `urgent` alarm needs a person. The cause of a `passing` one may end by itself. */
   readonly severity: 'urgent' | 'passing';
   /**
@@ -19,19 +21,6 @@ export interface AlarmDefinition {
     | 'peerIntersection'
     | 'holder'
     | 'merge';
-  /**
-   * Every alarm ends when its owner ends it. An `incarnation` alarm also ends when the node restarts
-   * within its process, whereas a `process` alarm is raised again. An alarm with `quietMs` reports
-   * an event, and ends that long after a watcher last raised it.
-   */
-  readonly lifetime: 'incarnation' | 'process' | { readonly quietMs: number };
-  /**
-   * The only watcher in `machines/district/alarms` that may raise and end the alarm, or `host` if no watcher
-   * does. The process reports through `node.alarms` what its node cannot observe, such as a file.
-   */
-  readonly owner: string;
-  /** The codes that the watcher gives in the field `cause`. The process gives `HOST_CAUSE`. */
-  readonly causes: readonly string[];
   /** The alarm code in RSMP's signal exchange list. A0009 is "Other error". */
   readonly rsmp: `A${number}`;
   /** The rule in `docs/metrics/alerts.yml` that fires for this fault. */
@@ -112,11 +101,9 @@ export const alarmTable = {
       '[Repeat or replace the command](../operate/security.md#what-a-cabinet-verifies) with a valid key.',
   },
   commitsStalled: {
+    ...clusterAlarms.commitsStalled,
     severity: 'passing',
     subject: 'none',
-    lifetime: 'incarnation',
-    owner: 'leadership',
-    causes: ['noCommit'],
     rsmp: 'A0009',
     alert: 'GreenwaveCommitsStalled',
     text: 'sees no commits',
@@ -176,11 +163,9 @@ export const alarmTable = {
       '[Upgrade](../operate/installation.md#upgrade) the driver. Until then, the lamps show the fail-safe flash, not the override.',
   },
   entriesLost: {
+    ...clusterAlarms.entriesLost,
     severity: 'urgent',
     subject: 'none',
-    lifetime: 'incarnation',
-    owner: 'store',
-    causes: ['leaderStale'],
     rsmp: 'A0009',
     alert: 'GreenwaveEntriesLost',
     text: 'has committed entries that the leader lacks',
@@ -227,11 +212,9 @@ export const alarmTable = {
     action: '[Correct or accept it](../operate/intersections.md#accept-a-hazard).',
   },
   keyFileUnusable: {
+    ...clusterAlarms.keyFileUnusable,
     severity: 'urgent',
     subject: 'none',
-    lifetime: 'process',
-    owner: 'host',
-    causes: [],
     rsmp: 'A0004',
     alert: 'GreenwaveKeyFileUnusable',
     text: 'cannot restart with its key file',
@@ -240,11 +223,9 @@ export const alarmTable = {
       'Correct the [file](../operate/installation.md#unusable-files) before the next power cut.',
   },
   keysNotStored: {
+    ...clusterAlarms.keysNotStored,
     severity: 'urgent',
     subject: 'none',
-    lifetime: 'process',
-    owner: 'host',
-    causes: [],
     rsmp: 'A0004',
     alert: 'GreenwaveKeysNotStored',
     text: 'cannot store revocations',
@@ -301,11 +282,9 @@ export const alarmTable = {
     action: '[Give both the same file](#district-file-mismatch).',
   },
   leaderStalled: {
+    ...clusterAlarms.leaderStalled,
     severity: 'passing',
     subject: 'reporter',
-    lifetime: 'incarnation',
-    owner: 'leadership',
-    causes: ['steppedDown'],
     rsmp: 'A0009',
     alert: 'GreenwaveNetworkPartlyBlocked',
     text: 'could not commit as the leader',
@@ -314,11 +293,9 @@ export const alarmTable = {
       'Check the disks and the [firewalls](../operate/networks.md#slow-and-half-broken-networks).',
   },
   leaderUnreachable: {
+    ...clusterAlarms.leaderUnreachable,
     severity: 'passing',
     subject: 'reporter',
-    lifetime: 'incarnation',
-    owner: 'leaderContact',
-    causes: ['noResponse'],
     rsmp: 'A0009',
     alert: 'GreenwaveNetworkPartlyBlocked',
     text: 'cannot reach its leader',
@@ -327,18 +304,9 @@ export const alarmTable = {
       'Check the [firewalls](../operate/networks.md#slow-and-half-broken-networks) of both hosts, and the MTU.',
   },
   leaderless: {
+    ...clusterAlarms.leaderless,
     severity: 'passing',
     subject: 'none',
-    lifetime: 'incarnation',
-    owner: 'leadership',
-    causes: [
-      'leaderLost',
-      'noMembers',
-      'majorityMissing',
-      'soleVoter',
-      'datagramsMissing',
-      'electionFails',
-    ],
     rsmp: 'A0005',
     alert: 'GreenwaveLeaderless',
     text: 'has no leader',
@@ -347,11 +315,9 @@ export const alarmTable = {
       'Check the [network](../operate/networks.md#slow-and-half-broken-networks), and start the missing voters. The alarm begins after 10 s, and its reason says what the node observes.',
   },
   mergeBlocked: {
+    ...clusterAlarms.mergeBlocked,
     severity: 'urgent',
     subject: 'none',
-    lifetime: 'incarnation',
-    owner: 'merges',
-    causes: ['mergeRefused'],
     rsmp: 'A0009',
     alert: 'GreenwaveMergeIncomplete',
     text: 'stays apart from another cluster',
@@ -385,11 +351,9 @@ export const alarmTable = {
     action: '[Start, replace or retire the node](#failed-and-departed-nodes).',
   },
   nodeOutsideCluster: {
+    ...clusterAlarms.nodeOutsideCluster,
     severity: 'passing',
     subject: 'peer',
-    lifetime: 'incarnation',
-    owner: 'outsiders',
-    causes: ['noCluster', 'otherCluster', 'otherClusterLeaderless', 'noResponse'],
     rsmp: 'A0009',
     alert: 'GreenwaveNetworkPartlyBlocked',
     text: 'can hear {about}, but not form one cluster with it',
@@ -411,11 +375,9 @@ export const alarmTable = {
       'Stop the node, or [let it join again](../operate/installation.md#retire-a-node-or-an-intersection).',
   },
   nodeUnreachable: {
+    ...clusterAlarms.nodeUnreachable,
     severity: 'passing',
     subject: 'peer',
-    lifetime: 'incarnation',
-    owner: 'links',
-    causes: ['linkBroken'],
     rsmp: 'A0009',
     alert: 'GreenwaveNetworkPartlyBlocked',
     text: 'cannot fully reach {about}',
@@ -464,11 +426,9 @@ export const alarmTable = {
     action: '[Correct the plan](../operate/plans.md#if-a-plan-cannot-be-used).',
   },
   processPaused: {
+    ...clusterAlarms.processPaused,
     severity: 'passing',
     subject: 'none',
-    lifetime: { quietMs: 20_000 },
-    owner: 'pauses',
-    causes: ['heartbeatLate'],
     rsmp: 'A0009',
     alert: 'GreenwaveProcessPaused',
     text: 'was paused, and lost the leadership',
@@ -476,11 +436,9 @@ export const alarmTable = {
     action: 'Reduce the load of the host, or find what has blocked the event loop.',
   },
   revokedKey: {
+    ...clusterAlarms.revokedKey,
     severity: 'passing',
     subject: 'holder',
-    lifetime: { quietMs: 60_000 },
-    owner: 'keys',
-    causes: ['keyInUse'],
     rsmp: 'A0009',
     alert: 'GreenwaveRevokedKey',
     text: 'saw a revoked key of {about} in use',
@@ -525,11 +483,9 @@ export const alarmTable = {
     action: 'Remove the [cause](../connect/ntcip.md#suspension).',
   },
   storeFailed: {
+    ...clusterAlarms.storeFailed,
     severity: 'urgent',
     subject: 'none',
-    lifetime: 'incarnation',
-    owner: 'store',
-    causes: ['writesStalled'],
     rsmp: 'A0002',
     alert: 'GreenwaveStoreFailed',
     text: 'cannot use its store',
@@ -538,11 +494,9 @@ export const alarmTable = {
       '[Repair the disk](../operate/stores.md#a-full-or-failing-disk), and leave the node running.',
   },
   storeSlow: {
+    ...clusterAlarms.storeSlow,
     severity: 'passing',
     subject: 'none',
-    lifetime: 'incarnation',
-    owner: 'host',
-    causes: [],
     rsmp: 'A0002',
     alert: 'GreenwaveStoreSlow',
     text: 'writes slowly to its store',
@@ -567,9 +521,7 @@ export const alarmTable = {
 export type AlarmKind = keyof typeof alarmTable;
 export type CauseOf<Kind extends AlarmKind> = (typeof alarmTable)[Kind]['causes'][number];
 export type AlarmOwner = (typeof alarmTable)[AlarmKind]['owner'];
-export type KindOwnedBy<Owner extends AlarmOwner> = {
-  [Kind in AlarmKind]: (typeof alarmTable)[Kind]['owner'] extends Owner ? Kind : never;
-}[AlarmKind];
+export type KindOwnedBy<Owner extends AlarmOwner> = OwnedBy<typeof alarmTable, Owner>;
 
 const DEFINITIONS: ReadonlyMap<string, AlarmDefinition> = new Map(Object.entries(alarmTable));
 

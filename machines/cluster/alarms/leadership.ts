@@ -8,11 +8,18 @@
  *
  * An alarm is renewed after each timeout, so that its reason follows what the node observes.
  */
-import type { KindOwnedBy } from '../../../protocol/alarm-table.ts';
+import type { clusterAlarms, OwnedBy } from '../../../protocol/cluster/alarm-rules.ts';
 import { explainMissingLeader } from './leaderless-reason.ts';
-import { type Change, end, type NodeView, raise, type Step, type Watcher } from './watcher.ts';
+import {
+  type Change,
+  type ClusterWatcher,
+  end,
+  type MemberView,
+  raise,
+  type Step,
+} from './watcher.ts';
 
-type Kind = KindOwnedBy<'leadership'>;
+type Kind = OwnedBy<typeof clusterAlarms, 'leadership'>;
 
 interface Leadership {
   readonly leaderTerm: number | null;
@@ -23,11 +30,11 @@ interface Leadership {
   readonly wait: { readonly hasHadLeader: boolean; readonly heard: readonly string[] } | null;
 }
 
-const timeoutMsOf = ({ timing }: NodeView): number => 2 * timing.electionTimeoutMs;
+const timeoutMsOf = ({ timing }: MemberView): number => 2 * timing.electionTimeoutMs;
 
 /** Keeps the timer running exactly while something is left to commit. */
 const update = (
-  node: NodeView,
+  node: MemberView,
   state: Leadership,
   ...changes: Change<Kind>[]
 ): Step<Leadership, Kind> => {
@@ -45,15 +52,15 @@ const update = (
   };
 };
 
-const forgetLeader = (_: unknown, node: NodeView, state: Leadership) =>
+const forgetLeader = (_: unknown, node: MemberView, state: Leadership) =>
   update(node, { ...state, leaderTerm: null });
 
-const recordSender = ({ from }: { readonly from: string }, _: NodeView, state: Leadership) =>
+const recordSender = ({ from }: { readonly from: string }, _: MemberView, state: Leadership) =>
   state.wait && !state.wait.heard.includes(from)
     ? { state: { ...state, wait: { ...state.wait, heard: [...state.wait.heard, from] } } }
     : undefined;
 
-export const leadershipWatcher: Watcher<'leadership', Leadership> = {
+export const leadershipWatcher: ClusterWatcher<'leadership', Leadership> = {
   initial: { leaderTerm: null, committedTerm: null, commit: 0, wait: null },
   on: {
     // A cluster without a leader sends these three only as datagrams.

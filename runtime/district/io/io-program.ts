@@ -21,8 +21,10 @@ import { pipeline } from 'node:stream/promises';
 import { setTimeout as wait } from 'node:timers/promises';
 import { isatty } from 'node:tty';
 import { promisify } from 'node:util';
-import { type DiskJob, flushDiskJobs, runDiskJob } from './disk-job.ts';
-import type { JobResponse } from './io-process.ts';
+import { type DiskJob, flushDiskJobs, runDiskJob } from '../../io/disk-job.ts';
+import type { JobResponse } from '../../io/io-process.ts';
+import type { IntersectionJob } from './intersection-job.ts';
+import { runIntersectionJob } from './intersection-job.ts';
 
 /** Delay before a failed write is retried. */
 const RETRY_DELAY_MS = 50;
@@ -67,8 +69,8 @@ const copy = async (from: number, to: number): Promise<void> => {
   await writeAll(to, rest);
 };
 
-const runJob = (id: number, job: DiskJob): Promise<JobResponse> =>
-  runDiskJob(job).then(
+const runJob = (id: number, job: DiskJob | IntersectionJob): Promise<JobResponse> =>
+  (job.kind === 'readIntersection' ? runIntersectionJob(job) : runDiskJob(job)).then(
     (result) => ({ id, result }),
     ({ message, code }) => ({ id, error: { message, code } }),
   );

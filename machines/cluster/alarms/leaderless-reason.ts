@@ -3,10 +3,10 @@
  * An application's members pass the text on, so it names neither lamps nor commands.
  */
 
-import type { CauseOf } from '../../../protocol/alarm-table.ts';
-import { formatNames } from '../../../protocol/district/status/alarm-rows.ts';
+import type { ClusterAlarmCause } from '../../../protocol/cluster/alarm-rules.ts';
+import { formatNames } from '../../../protocol/list-text.ts';
 import type { VoterStatus } from '../../../protocol/quorum-status.ts';
-import type { NodeView } from './watcher.ts';
+import type { MemberView } from './watcher.ts';
 
 /** Further voters are listed without their addresses, so that the advice fits in a reason. */
 const ADDRESSES_MAX = 3;
@@ -19,7 +19,7 @@ interface VoterContact extends VoterStatus {
 }
 
 /** A node without a log takes its peers for voters. */
-const readVoterContacts = (node: NodeView, heard: readonly string[]): VoterContact[] => {
+const readVoterContacts = (node: MemberView, heard: readonly string[]): VoterContact[] => {
   const voters =
     node.readQuorum()?.voters ?? node.listPeers().map((peer) => ({ node: peer, isLive: true }));
   return voters.map((voter) => ({
@@ -52,9 +52,9 @@ const describeMissingMajority = (missing: readonly VoterContact[]): string => {
 
 /** @param heard The senders of recent datagrams. */
 export const explainMissingLeader = (
-  node: NodeView,
+  node: MemberView,
   heard: readonly string[],
-): { readonly cause: CauseOf<'leaderless'>; readonly reason: string } => {
+): { readonly cause: ClusterAlarmCause<'leaderless'>; readonly reason: string } => {
   const voters = readVoterContacts(node, heard);
   if (voters.length === 0) {
     const reason = 'no member of the cluster is heard; check the network, then the other hosts';

@@ -3,7 +3,7 @@
  * requests. If all of its packets are dropped, the others cannot tell it from a stopped node, so only
  * the follower itself can report the fault.
  */
-import { end, isOwnKeyRevoked, type NodeView, raise, type Watcher } from './watcher.ts';
+import { type ClusterWatcher, end, isOwnKeyRevoked, type MemberView, raise } from './watcher.ts';
 
 /** Time alone proves nothing, because this process may have been paused after a request. */
 const UNANSWERED_REQUESTS_MAX = 3;
@@ -14,12 +14,12 @@ interface Contact {
   readonly firstRequestAt: number;
 }
 
-const reset = ({ id }: NodeView, leader: string | null) => ({
+const reset = ({ id }: MemberView, leader: string | null) => ({
   state: { leader, unanswered: 0, firstRequestAt: 0 },
   changes: [end('leaderUnreachable', id)],
 });
 
-export const leaderContactWatcher: Watcher<'leaderContact', Contact> = {
+export const leaderContactWatcher: ClusterWatcher<'leaderContact', Contact> = {
   initial: { leader: null, unanswered: 0, firstRequestAt: 0 },
   on: {
     'election.elected': ({ leader }, node) => reset(node, leader),

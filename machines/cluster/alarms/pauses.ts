@@ -3,7 +3,7 @@
  * peers see only silence, which looks like a fault of the network.
  */
 import { formatTimeSpan } from '../../../protocol/time-span.ts';
-import { type NodeView, raise, type Watcher } from './watcher.ts';
+import { type ClusterWatcher, type MemberView, raise } from './watcher.ts';
 
 interface Heartbeats {
   /** When this node last sent a heartbeat as the leader. Null while it does not lead. */
@@ -12,12 +12,12 @@ interface Heartbeats {
 }
 
 /** Returns the pause that ends at `at`, or else the previous one. */
-const findPause = (at: number, { timing }: NodeView, { beatAt, pause }: Heartbeats) => {
+const findPause = (at: number, { timing }: MemberView, { beatAt, pause }: Heartbeats) => {
   const durationMs = at - (beatAt ?? at);
   return durationMs > timing.beatMs + timing.acceptablePauseMs ? { durationMs, endAt: at } : pause;
 };
 
-export const pausesWatcher: Watcher<'pauses', Heartbeats> = {
+export const pausesWatcher: ClusterWatcher<'pauses', Heartbeats> = {
   initial: { beatAt: null, pause: null },
   on: {
     'election.elected': ({ leader, at }, { id }, state) =>

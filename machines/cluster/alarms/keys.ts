@@ -2,9 +2,9 @@
  * Raises `revokedKey` while a process sends with a revoked key: a lost laptop, or a retired board
  * that has returned.
  */
-import { raise, type Watcher } from './watcher.ts';
+import { type ClusterWatcher, raise } from './watcher.ts';
 
-export const keysWatcher: Watcher<'keys'> = {
+export const keysWatcher: ClusterWatcher<'keys'> = {
   initial: null,
   on: {
     'wire.revokedKeyUsed': ({ name, host }) => {
