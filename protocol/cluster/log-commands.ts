@@ -12,7 +12,6 @@ import { type Static, Type } from '../schema.ts';
 import { auditFields } from './audit.ts';
 import { timingSchema } from './timing.ts';
 import { contractStateSchema } from './timing-change.ts';
-import { idSchema } from './id.ts';
 
 export const VOTERS_MAX = 7;
 export const MEMBERS_MAX = 1000;

@@ -4,10 +4,13 @@
  * after a power cut. An absent node may only be cut off, so no reason says that it is down.
  */
 
-import type { CauseOf } from '../../../protocol/district/alarm-table.ts';
 import { ALARMS_MAX } from '../../../protocol/alarms.ts';
-import { describeLostSignals, hasFallbackCycle } from '../../../protocol/cabinet/fallback-notice.ts';
+import {
+  describeLostSignals,
+  hasFallbackCycle,
+} from '../../../protocol/cabinet/fallback-notice.ts';
 import { isRetired, isVacant } from '../../../protocol/cluster/roster.ts';
+import type { CauseOf } from '../../../protocol/district/alarm-table.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
 import { intersectionsOf } from '../../../protocol/district/log/roster.ts';

@@ -1,13 +1,23 @@
 /** The watchers of a district, which see more than those of its cluster (`cluster/alarms/watcher.ts`). */
 
-import type { AlarmOwner, KindOwnedBy, alarmTable } from '../../../protocol/district/alarm-table.ts';
 import type { BusEvent, Stamped } from '../../../protocol/cluster/event.ts';
+import type {
+  AlarmOwner,
+  alarmTable,
+  KindOwnedBy,
+} from '../../../protocol/district/alarm-table.ts';
 import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import type { Order } from '../../../protocol/district/log/operator-orders.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
+import {
+  createRaise,
+  type MemberView,
+  type RosterView,
+  type Timeout,
+  type WatcherOf,
+} from '../../cluster/alarms/watcher.ts';
 import type { PlanSources } from '../commands/plan-sources.ts';
 import type { ClockFault } from '../time-base/majority-time.ts';
-import { createRaise, type MemberView, type RosterView, type Timeout, type WatcherOf } from '../../cluster/alarms/watcher.ts';
 
 /** What a cabinet's verifier refuses, and what it follows although the key is revoked. */
 export interface Findings {

@@ -3,8 +3,8 @@
  * that plan is due. Only the leader's district file decides what runs, so the leader reports.
  */
 
-import type { CauseOf } from '../../../protocol/district/alarm-table.ts';
 import { ALARMS_MAX } from '../../../protocol/alarms.ts';
+import type { CauseOf } from '../../../protocol/district/alarm-table.ts';
 import type { Command } from '../../../protocol/district/log/log-commands.ts';
 import { intersectionsOf } from '../../../protocol/district/log/roster.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';

@@ -4,9 +4,14 @@
  * remedies.
  */
 
-import type { AlarmKind } from '../alarm-table.ts';
 import type { Alarm } from '../../alarms.ts';
-import { completeCommands, type Invocation, type SuggestedCommand, suggestCommand } from '../../suggested-command.ts';
+import {
+  completeCommands,
+  type Invocation,
+  type SuggestedCommand,
+  suggestCommand,
+} from '../../suggested-command.ts';
+import type { AlarmKind } from '../alarm-table.ts';
 import { MERGE_SUBJECT } from '../log/merge-record.ts';
 import { createAcceptLossCommand } from '../status/startup-status.ts';
 

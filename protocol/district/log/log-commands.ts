@@ -4,6 +4,7 @@
  */
 
 import { auditFields, HISTORY_MAX, historyEntrySchema } from '../../cluster/audit.ts';
+import { idSchema } from '../../cluster/id.ts';
 import {
   type CommandSchemas,
   clusterCommands,
@@ -19,13 +20,7 @@ import { actorStateSchema } from '../../cluster/replicated-actor.ts';
 import { timingSchema } from '../../cluster/timing.ts';
 import { listTimingChanges } from '../../cluster/timing-change.ts';
 import { count, type Static, type TSchema, Type } from '../../schema.ts';
-import {
-  GROUPS_MAX,
-  INTERSECTION_LINKS_MAX,
-  idSchema,
-  intersectionSchema,
-  linkSchema,
-} from '../district.ts';
+import { GROUPS_MAX, INTERSECTION_LINKS_MAX, intersectionSchema, linkSchema } from '../district.ts';
 import { describeCycle, planSchema } from '../plan.ts';
 import { timetableSchema } from '../plan-timetable.ts';
 import type { CommandDefinition, OverloadedDefinition } from './command-definition.ts';

@@ -6,10 +6,10 @@
  */
 
 import { HISTORY_MAX, historyEntrySchema } from '../../cluster/audit.ts';
+import { idSchema } from '../../cluster/id.ts';
 import { CLUSTERS_MAX, directionSchema, mergeFields } from '../../cluster/log-commands.ts';
 import { count, type Static, Type } from '../../schema.ts';
 import { GROUPS_MAX, intersectionSchema } from '../district.ts';
-import { idSchema } from './id.ts';
 
 /** The subject of the alarm `mergeConflict`, which `greenwave acknowledge` takes. */
 export const MERGE_SUBJECT = 'merge';
