@@ -7,7 +7,7 @@
 
 export { ConfigError } from '../protocol/assert.ts';
 export type { ClusterEvent, ClusterRequest } from '../protocol/cluster/application-events.ts';
-export type { Fact } from '../protocol/cluster/event.ts';
+export type { Fact } from '../protocol/district/events/event.ts';
 export type { ClusterMemberInput } from '../runtime/cluster-member/cluster-member.ts';
 export { clusterMember } from '../runtime/cluster-member/cluster-member.ts';
 export type { JoinClusterOptions } from '../runtime/cluster-member/join-cluster.ts';

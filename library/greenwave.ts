@@ -134,8 +134,6 @@ export type {
 } from '../protocol/cabinet/lamp-safety-checker.ts';
 export { createSafetyChecker } from '../protocol/cabinet/lamp-safety-checker.ts';
 export type { SensorFrame } from '../protocol/cabinet/sensor-readings.ts';
-export type { BusEvent, Emitted, Fact } from '../protocol/cluster/event.ts';
-export type { Message } from '../protocol/cluster/messages.ts';
 export type { Discovery, Timing } from '../protocol/cluster/timing.ts';
 export { discoveryDefault, lan } from '../protocol/cluster/timing.ts';
 export { checkDistrict } from '../protocol/district/check-district.ts';
@@ -147,6 +145,8 @@ export type {
   Link,
   Stage,
 } from '../protocol/district/district.ts';
+export type { BusEvent, Emitted, Fact } from '../protocol/district/events/event.ts';
+export type { Message } from '../protocol/district/events/messages.ts';
 export type { JournalLine } from '../protocol/district/journal/journal.ts';
 export type { Command, State } from '../protocol/district/log/log-commands.ts';
 export type { Plan } from '../protocol/district/plan.ts';

@@ -10,8 +10,8 @@ import { storageEvents } from '../actors/io/storage.ts';
 import { wireEvents } from '../actors/wire/wire.ts';
 import { nodeMachines } from '../machines/node.ts';
 import { otherMachines } from '../machines/other-machines.ts';
-import { facts } from '../protocol/cluster/local-events.ts';
-import { messages } from '../protocol/cluster/messages.ts';
+import { facts } from '../protocol/district/events/local-events.ts';
+import { messages } from '../protocol/district/events/messages.ts';
 import { findMachineFile } from '../xstate-tools/test-generator/command/machine-file.ts';
 import {
   CLUSTER_IMPORTS,

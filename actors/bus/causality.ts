@@ -6,8 +6,9 @@
  * Rejected alternative: inferring causes from timestamps, which fails when two events occur within
  * the same millisecond. Recording causes increases the size of a journal by a quarter.
  */
-import type { InboundMessage } from '../../protocol/cluster/event.ts';
-import { messageId } from '../../protocol/district/journal/journal.ts';
+
+import { messageId } from '../../protocol/cluster/codec.ts';
+import type { InboundMessage } from '../../protocol/district/events/event.ts';
 
 type TracedEvent = { readonly type: string };
 

@@ -1,6 +1,6 @@
 /** The access to a node's bus and machines that its listeners need. `NodeWiring` provides it. */
 import type { GetSnapshot } from '../../machines/node.ts';
-import type { Emitted } from '../../protocol/cluster/event.ts';
+import type { Emitted } from '../../protocol/district/events/event.ts';
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { Clock } from '../bus/clock.ts';

@@ -4,7 +4,7 @@
  * time at which the timer actually fired.
  */
 import { fromCallback } from 'xstate';
-import type { BusEvent } from '../../protocol/cluster/event.ts';
+import type { BusEvent } from '../../protocol/district/events/event.ts';
 import type { Deliver } from '../bus/bus.ts';
 import type { Clock } from '../bus/clock.ts';
 import type { HostTime } from '../district/time/host-time.ts';

@@ -1,8 +1,8 @@
 /** Connects the watchers of alarms to a node's bus, and gives them their view of the node. */
 
 import type { NodeView } from '../../machines/district/alarms/watcher.ts';
-import type { BusEvent } from '../../protocol/cluster/event.ts';
 import { alarmTable } from '../../protocol/district/alarm-table.ts';
+import type { BusEvent } from '../../protocol/district/events/event.ts';
 import { countExpectedNodes, intersectionOf, isShared } from '../../protocol/district/queries.ts';
 import { AlarmRunner } from '../alarm-list/alarm-runner.ts';
 import type { AlarmTracker } from '../alarm-list/alarm-tracker.ts';

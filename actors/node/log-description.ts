@@ -4,7 +4,7 @@
  */
 import { lastIndexOf, lastTermOf } from '../../machines/cluster/consensus/log.ts';
 import { type Replica, votersOf } from '../../machines/cluster/consensus/replica-state.ts';
-import type { Message } from '../../protocol/cluster/messages.ts';
+import type { Message } from '../../protocol/district/events/messages.ts';
 import type { Store } from '../io/storage.ts';
 
 const describeEnd = ({ log, base }: Replica) => {

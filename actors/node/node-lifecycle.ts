@@ -1,5 +1,5 @@
 /** A node's lifecycle: start, graceful stop, kill, failure and restart requests. */
-import type { Emitted } from '../../protocol/cluster/event.ts';
+import type { Emitted } from '../../protocol/district/events/event.ts';
 import type { GreenwaveNode } from '../district/node/node-types.ts';
 import type { NodeWiring, ResolvedNodeOptions } from './node-wiring.ts';
 

@@ -8,12 +8,13 @@ import { tentativeState } from '../../machines/cluster/consensus/replica-state.t
 import { storeStatusOf } from '../../machines/district/description/startup.ts';
 import { isApplicationMember, type NodeInput } from '../../machines/node-input.ts';
 import type { ChildMachines } from '../../machines/supervisor.ts';
-import { decode } from '../../protocol/cluster/codec.ts';
-import type { BusEvent, Emitted } from '../../protocol/cluster/event.ts';
-import type { Message } from '../../protocol/cluster/messages.ts';
-import { ALL, type Send } from '../../protocol/cluster/requests.ts';
+import { ALL } from '../../protocol/cluster/requests.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
+import { decode } from '../../protocol/district/events/codec.ts';
+import type { BusEvent, Emitted } from '../../protocol/district/events/event.ts';
+import type { Message } from '../../protocol/district/events/messages.ts';
+import type { Send } from '../../protocol/district/events/requests.ts';
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { busActor, createBusQueue, createRoutingTable, type TimestampedEvent } from '../bus/bus.ts';
 import type { Trace } from '../bus/causality.ts';

@@ -5,7 +5,7 @@
 
 import { serialiseState } from '../../machines/cluster/consensus/catch-up.ts';
 import { CHUNK_CHARS_MAX } from '../../protocol/cluster/consensus-messages.ts';
-import type { BusEvent } from '../../protocol/cluster/event.ts';
+import type { BusEvent } from '../../protocol/district/events/event.ts';
 import type { NodeWiring } from './node-wiring.ts';
 import { readRosterView } from './roster-view.ts';
 

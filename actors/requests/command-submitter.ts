@@ -7,9 +7,9 @@
  * appends the command only once.
  */
 
-import type { Emitted } from '../../protocol/cluster/event.ts';
 import { requestIdOf } from '../../protocol/cluster/log-commands.ts';
-import type { AppendRequest } from '../../protocol/cluster/requests.ts';
+import type { Emitted } from '../../protocol/district/events/event.ts';
+import type { AppendRequest } from '../../protocol/district/events/requests.ts';
 import type { Command } from '../../protocol/district/log/log-commands.ts';
 import type { Clock } from '../bus/clock.ts';
 

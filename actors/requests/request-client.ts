@@ -3,8 +3,10 @@
  * (`ticket`), because they may arrive late and out of order.
  */
 
-import type { Emitted, Fact, Only } from '../../protocol/cluster/event.ts';
-import type { AppendRequest, LeaseReadRequest } from '../../protocol/cluster/requests.ts';
+import type { Only } from '../../protocol/cluster/event.ts';
+import type { LeaseReadRequest } from '../../protocol/cluster/requests.ts';
+import type { Emitted, Fact } from '../../protocol/district/events/event.ts';
+import type { AppendRequest } from '../../protocol/district/events/requests.ts';
 
 /**
  * The response to a proposal. On success, `problems` is empty and `index` is the position of the

@@ -5,8 +5,6 @@
  * other clusters and districts are dropped silently.
  */
 import type { NodeInput } from '../../machines/node-input.ts';
-import { type Decoded, hasOpenScope } from '../../protocol/cluster/codec.ts';
-import type { InboundMessage, InboundMessageOf } from '../../protocol/cluster/event.ts';
 import { findKeyProblem, type Holder } from '../../protocol/cluster/key-records.ts';
 import {
   AUTHENTICATION_FAULT_TEXTS,
@@ -17,6 +15,8 @@ import {
   UNEXPECTED_MAC_TEXT,
 } from '../../protocol/cluster/message-authentication.ts';
 import type { OperatorLimits } from '../../protocol/cluster/operator-limits.ts';
+import { type Decoded, hasOpenScope } from '../../protocol/district/events/codec.ts';
+import type { InboundMessage, InboundMessageOf } from '../../protocol/district/events/event.ts';
 import { isOperatorCommand } from '../../protocol/district/log/command-traits.ts';
 import type { Command } from '../../protocol/district/log/log-commands.ts';
 import { DATAGRAM_BYTES_MAX, FRAME_BYTES_MAX, type Origin } from '../../transport/transport.ts';

@@ -8,7 +8,7 @@
  * the limit is computed from the stored term or index. A restart therefore loses no progress and
  * raises the limit by at most one increment.
  */
-import type { InboundMessage, InboundMessageOf } from '../../protocol/cluster/event.ts';
+import type { InboundMessage, InboundMessageOf } from '../../protocol/district/events/event.ts';
 
 /**
  * Maximum amount by which a received term may exceed the node's own term. The accepted range can

@@ -4,7 +4,7 @@
  * it. The machines keep their fixed intervals, and their first retry after the acknowledgement or
  * the loss is sent. To them, a dropped retry is a lost message.
  */
-import type { Message } from '../../protocol/cluster/messages.ts';
+import type { Message } from '../../protocol/district/events/messages.ts';
 import type { Address, Port } from '../../transport/transport.ts';
 
 /** Maximum number of connections that are remembered. A full table is cleared. */

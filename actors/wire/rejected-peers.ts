@@ -5,7 +5,7 @@
  * The sender's name is not authenticated, so nothing is reported under any other start-up status.
  */
 import type { NodeInput } from '../../machines/node-input.ts';
-import type { Decoded } from '../../protocol/cluster/codec.ts';
+import type { Decoded } from '../../protocol/district/events/codec.ts';
 import type { Deliver } from '../bus/bus.ts';
 
 interface Options {

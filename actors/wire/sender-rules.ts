@@ -4,7 +4,7 @@
  */
 
 import type { Holder } from '../../protocol/cluster/key-records.ts';
-import type { Message } from '../../protocol/cluster/messages.ts';
+import type { Message } from '../../protocol/district/events/messages.ts';
 import { isOperatorCommand } from '../../protocol/district/log/command-traits.ts';
 import { decodeCommand } from '../../protocol/district/log/decoded-command.ts';
 import type { Command } from '../../protocol/district/log/log-commands.ts';

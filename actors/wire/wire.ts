@@ -10,15 +10,17 @@
  */
 import { fromCallback } from 'xstate';
 import type { NodeInput } from '../../machines/node-input.ts';
-import { type decode, encode } from '../../protocol/cluster/codec.ts';
-import type { BusEvent, FactOf, InboundMessage } from '../../protocol/cluster/event.ts';
+import { encode } from '../../protocol/cluster/codec.ts';
 import type {
   Authorship,
   MessageAuthenticator,
 } from '../../protocol/cluster/message-authentication.ts';
-import type { Message } from '../../protocol/cluster/messages.ts';
-import { ALL, type Audience, type Send } from '../../protocol/cluster/requests.ts';
+import { ALL, type Audience } from '../../protocol/cluster/requests.ts';
 import { formatRetiredRejection } from '../../protocol/cluster/roster.ts';
+import type { decode } from '../../protocol/district/events/codec.ts';
+import type { BusEvent, FactOf, InboundMessage } from '../../protocol/district/events/event.ts';
+import type { Message } from '../../protocol/district/events/messages.ts';
+import type { Send } from '../../protocol/district/events/requests.ts';
 import { isOperatorCommand } from '../../protocol/district/log/command-traits.ts';
 import type { State } from '../../protocol/district/log/log-commands.ts';
 import {

@@ -5,7 +5,7 @@
 
 import { stripVTControlCharacters, styleText } from 'node:util';
 import type { SensorFault } from '../../protocol/cabinet/sensor-readings.ts';
-import type { Fact } from '../../protocol/cluster/event.ts';
+import type { Fact } from '../../protocol/district/events/event.ts';
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { formatLogCommand } from '../../protocol/district/log/command-traits.ts';
 import { decodeCommand } from '../../protocol/district/log/decoded-command.ts';

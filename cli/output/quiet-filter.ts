@@ -5,7 +5,7 @@
  * Crash reports and event logs still receive every line.
  */
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
-import type { Fact } from '../../protocol/cluster/event.ts';
+import type { Fact } from '../../protocol/district/events/event.ts';
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { isOperatorCommand } from '../../protocol/district/log/command-traits.ts';
 

@@ -10,9 +10,9 @@ import {
   createSafetyChecker,
   type SafetyViolation,
 } from '../../protocol/cabinet/lamp-safety-checker.ts';
-import type { Fact } from '../../protocol/cluster/event.ts';
 import type { AlarmRow } from '../../protocol/district/alarms/alarm-summary.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
+import type { Fact } from '../../protocol/district/events/event.ts';
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import type { TrafficRecord } from '../../protocol/district/journal/traffic-lines.ts';
 import { createWaitingLimitChecker } from '../../protocol/district/journal/waiting-limit-checker.ts';

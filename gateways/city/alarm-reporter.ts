@@ -8,7 +8,7 @@
  */
 
 import type { Alarm, DistrictAlarm } from '../../protocol/alarms.ts';
-import type { InboundMessageOf } from '../../protocol/cluster/event.ts';
+import type { InboundMessageOf } from '../../protocol/district/events/event.ts';
 import { listAlarmChanges } from '../../protocol/district/status/alarm-reports.ts';
 import { alarmToEvent, type ReportHeader } from './district-report.ts';
 import type { CityEvent } from './messages.ts';

@@ -12,7 +12,7 @@
  * neighbouring district.
  */
 import type { Forecast } from '../../machines/signals/vehicle-detection/links/platoon-forecast.ts';
-import { messages } from '../../protocol/cluster/messages.ts';
+import { messages } from '../../protocol/district/events/messages.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { type Static, Type } from '../../protocol/schema.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';

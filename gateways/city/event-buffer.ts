@@ -3,7 +3,7 @@
  * last sequence number that it has seen. Old events are evicted, so a client that falls too far
  * behind must reload the state.
  */
-import type { BusEvent } from '../../protocol/cluster/event.ts';
+import type { BusEvent } from '../../protocol/district/events/event.ts';
 import {
   EVENT_BATCH_MAX,
   RELAYED_TYPES,

@@ -5,8 +5,8 @@
  */
 
 import { createActor } from 'xstate';
-import type { Emitted, InboundMessage } from '../../protocol/cluster/event.ts';
 import { isVacant } from '../../protocol/cluster/roster.ts';
+import type { Emitted, InboundMessage } from '../../protocol/district/events/event.ts';
 import type { State } from '../../protocol/district/log/log-commands.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { AlarmReporter } from './alarm-reporter.ts';

@@ -8,9 +8,9 @@
  */
 
 import { hashSchema, RECORDS_MAX } from '../../protocol/cluster/key-records.ts';
-import { facts } from '../../protocol/cluster/local-events.ts';
 import { nameSchema } from '../../protocol/cluster/log-commands.ts';
-import { type Message, messages } from '../../protocol/cluster/messages.ts';
+import { facts } from '../../protocol/district/events/local-events.ts';
+import { type Message, messages } from '../../protocol/district/events/messages.ts';
 import { type State, stateSchema } from '../../protocol/district/log/log-commands.ts';
 import { orderSchema } from '../../protocol/district/log/operator-orders.ts';
 import { count, extendSchema, type Static, Type } from '../../protocol/schema.ts';

@@ -9,9 +9,9 @@ import { createControllerEvents } from '../../formats/event-log/recording/contro
 import { createLampEvents } from '../../formats/event-log/recording/lamp-events.ts';
 import type { Phasing } from '../../formats/event-log/recording/phase-lamps.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
-import type { BusEvent, Fact } from '../../protocol/cluster/event.ts';
-import { facts } from '../../protocol/cluster/local-events.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
+import type { BusEvent, Fact } from '../../protocol/district/events/event.ts';
+import { facts } from '../../protocol/district/events/local-events.ts';
 import {
   createPlanNumberLookup,
   type DistrictNumbers,

@@ -18,8 +18,8 @@ import {
 import type { Events, PhasesInput } from '../../machines/signals/signal-control/phases.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
-import type { Emitted } from '../../protocol/cluster/event.ts';
 import { digestOf } from '../../protocol/digest.ts';
+import type { Emitted } from '../../protocol/district/events/event.ts';
 import { planOf } from '../../protocol/district/log/free-plans.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import type { ModeReport } from '../../protocol/district/status/control-mode.ts';

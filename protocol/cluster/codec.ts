@@ -10,7 +10,7 @@ import { type TSchema, Type } from '../schema.ts';
 import { type SchemaCheck, schemaCheck } from '../schema-check.ts';
 import type { InboundMessage } from './event.ts';
 import { nameSchema } from './log-commands.ts';
-import { type Message, type MessageType, messages } from './messages.ts';
+import { type Message, type MessageTable, messages } from './messages.ts';
 
 export const PROTOCOL_VERSION = 1;
 
@@ -76,6 +76,10 @@ export const headerSchema = Type.Object(
   { title: 'Message' },
 );
 
+/** Returns the id of a message, which is unique among all messages of its sender. */
+export const messageId = (incarnation: number, counter: number): string =>
+  `${incarnation}.${counter}`;
+
 /** The sender's fields in a message header. */
 export interface Sender {
   readonly id: string;
@@ -87,14 +91,14 @@ export interface Sender {
 }
 
 const headerValidator = schemaCheck(headerSchema);
-const payloadValidators = new Map<string, SchemaCheck>(
-  Object.entries(messages).map(([type, { payload }]) => [type, schemaCheck<TSchema>(payload)]),
-);
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 const encoder = new TextEncoder();
 
 /** Encodes a message as UTF-8 JSON, without a trailing newline. */
-export const encode = (message: Message, sender: Sender): Uint8Array => {
+export const encode = <M extends { readonly type: string }>(
+  message: M,
+  sender: Sender,
+): Uint8Array => {
   const { type, ...payload } = message;
   const { id: sender_id, timestamp, group, incarnation, counter } = sender;
   return encoder.encode(
@@ -102,9 +106,9 @@ export const encode = (message: Message, sender: Sender): Uint8Array => {
   );
 };
 
-export type Decoded =
+export type Decoded<M extends { type: string } = Message> =
   | {
-      readonly message: Omit<InboundMessage, 'at'>;
+      readonly message: Omit<InboundMessage<M>, 'at'>;
       readonly counter: number;
       /** The sender's time of day, in Unix seconds. */
       readonly timestamp?: number;
@@ -177,10 +181,23 @@ const describeFirstError = (validator: SchemaCheck, value: unknown, sizeBytes: n
 };
 
 /**
- * Decodes and validates a message. Returns the message or the reason why it is invalid, and never
- * throws.
+ * Returns a function that decodes and validates the messages of `table`. It returns the message or
+ * the reason why it is invalid, and never throws.
  */
-export const decode = (bytes: Uint8Array): Decoded => {
+export const createDecoder = <M extends { type: string }>(table: MessageTable) => {
+  const validators = new Map<string, SchemaCheck>(
+    Object.entries(table).map(([type, { payload }]) => [type, schemaCheck<TSchema>(payload)]),
+  );
+  return (bytes: Uint8Array) => decodeWith<M>(validators, bytes);
+};
+
+/** Decodes the cluster's messages, which are all that an application's members exchange. */
+export const decode = createDecoder<Message>(messages);
+
+const decodeWith = <M extends { type: string }>(
+  payloadValidators: ReadonlyMap<string, SchemaCheck>,
+  bytes: Uint8Array,
+): Decoded<M> => {
   const value = parseJson(bytes);
   if (value === undefined) return malformed('not JSON', () => 'not JSON');
   const unsafe = findUnsafeStructure(value, DEPTH_MAX);
@@ -199,12 +216,9 @@ export const decode = (bytes: Uint8Array): Decoded => {
   const header = { type, from: sender_id, group, incarnation, bytes: bytes.length };
   // This function parsed the payload and holds the only reference, so it can safely add the header
   // fields to the same object.
-  const message = Object.assign(payload, header) as Omit<InboundMessage, 'at'>;
+  const message = Object.assign(payload, header) as Omit<InboundMessage<M>, 'at'>;
   return { message, counter, timestamp, life: `${sender_id} ${incarnation}` };
 };
-
-/** Returns true if messages of this type are accepted from other clusters of the district. */
-export const hasOpenScope = (type: MessageType): boolean => messages[type].scope === 'open';
 
 export const UNSAFE_STRUCTURES = {
   'too deep': `nested deeper than ${DEPTH_MAX} levels`,

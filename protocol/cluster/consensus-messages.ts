@@ -1,7 +1,5 @@
 /** The messages of Raft, of read leases and of the cluster time. */
 
-import { entrySchema } from '../district/log/log-commands.ts';
-import { ORDERS_MAX } from '../district/log/operator-orders.ts';
 import { count, Type } from '../schema.ts';
 import { command, digest, milliseconds, text } from './event-fields.ts';
 import { nameSchema } from './log-commands.ts';
@@ -23,6 +21,9 @@ export const PREPARE_ENTRIES_MAX = 64;
 export const CHUNK_CHARS_MAX = 65_536;
 /** Maximum length of a snapshot, in characters. */
 export const SNAPSHOT_CHARS_MAX = 67_108_864;
+
+/** Maximum number of digests in the field `ordersInForce`, which only a district sends. */
+export const ORDERS_IN_FORCE_MAX = 300;
 
 export const omitsHistory = optional(
   Type.Boolean(),
@@ -132,12 +133,12 @@ export const consensusMessages = {
       prevIndex: required(count, 'Index of the entry that precedes `entries`.'),
       prevTerm: required(count, 'Term of the entry at `prevIndex`.'),
       entries: required(
-        Type.Array(entrySchema, { maxItems: PREPARE_ENTRIES_MAX }),
+        Type.Array(Type.Object({ term: count, command }), { maxItems: PREPARE_ENTRIES_MAX }),
         'Log entries, in index order. The list may be empty.',
       ),
       commit: required(count, 'Commit index of the leader.'),
       ordersInForce: optional(
-        Type.Array(digest, { maxItems: ORDERS_MAX }),
+        Type.Array(digest, { maxItems: ORDERS_IN_FORCE_MAX }),
         'Set if committed entries that give or end overrides are sent again: the digests of the overrides that are in force at the receiver’s intersection at index `commit`. Until the receiver has reached that index, it adopts no other override.',
       ),
       hasMore: optional(

@@ -1,7 +1,7 @@
 /** Schemas of the fields that messages and local events share. */
-import { GROUPS_MAX } from '../district/district.ts';
-import { type Command, commandSchema } from '../district/log/log-commands.ts';
 import { Type } from '../schema.ts';
+import type { Command } from './log-commands.ts';
+import { memberCommandSchema } from './member-commands.ts';
 
 export const milliseconds = Type.Number({
   minimum: -Number.MAX_SAFE_INTEGER,
@@ -13,19 +13,4 @@ export const addressFields = {
   host: Type.String({ minLength: 1, maxLength: 64 }),
   port: Type.Integer({ minimum: 1, maximum: 65535 }),
 };
-export const command = Type.Unsafe<Command>(commandSchema);
-
-/** Maximum flow of one signal group, in vehicles per hour. */
-const FLOW_MAX = 100_000;
-export const entityId = Type.String({ maxLength: 200 });
-export const flowFields = {
-  intersection: entityId,
-  flows: Type.Array(
-    Type.Object({
-      group: entityId,
-      perHour: Type.Number({ minimum: 0, maximum: FLOW_MAX }),
-      used: Type.Number({ minimum: 0, maximum: 1 }),
-    }),
-    { maxItems: GROUPS_MAX },
-  ),
-};
+export const command = Type.Unsafe<Command>(memberCommandSchema);

@@ -1,12 +1,9 @@
 /** The messages by which one cluster merges into another. */
 
-import { commandRecordSchema, mergedMemberSchema } from '../district/log/log-commands.ts';
-import { followsSchema, stateTransferVersionSchema } from '../district/log/merge-record.ts';
-import { count, Type } from '../schema.ts';
-import { HISTORY_MAX, historyEntrySchema } from './audit.ts';
-import { MEMBERS_MAX, nameSchema, VOTERS_MAX } from './log-commands.ts';
+import { count, type Static, Type } from '../schema.ts';
+import { digest } from './event-fields.ts';
+import { nameSchema, VOTERS_MAX } from './log-commands.ts';
 import {
-  addressSchema,
   district,
   type MessageDefinition,
   optional,
@@ -14,14 +11,21 @@ import {
   required,
 } from './message-definition.ts';
 
-const unverified = optional(
-  Type.Array(Type.String()),
-  'Not sent. A receiver with keys lists here the commands that lack a valid signature.',
-);
-const receivedAtMs = optional(
-  Type.Number({ minimum: 0 }),
-  'Set by the receiver: the time of day, with which the history lists conflicts.',
-);
+/**
+ * Identifies a state transfer by its content, and by the last entry of the log that it was taken
+ * from.
+ */
+export const stateTransferVersionSchema = Type.Object({
+  digest,
+  term: count,
+  index: count,
+  lacksFiles: Type.Optional(
+    Type.Boolean({
+      description: 'True for a node that waits for its district, and offers no file.',
+    }),
+  ),
+});
+export type StateTransferVersion = Static<typeof stateTransferVersionSchema>;
 
 export const mergeMessages = {
   /**
@@ -59,57 +63,6 @@ export const mergeMessages = {
         count,
         'The number of all voters of that cluster. Sent with `storedVoters`.',
       ),
-      follows: optional(
-        followsSchema,
-        'The digest of the description that the sender’s cabinet runs, and the ids of its flash and dark overrides.',
-      ),
-    }),
-  },
-  'merge.invite': {
-    scope: 'open',
-    from: 'the leader of the cluster that the requester wants to join',
-    to: 'the reply address given in the request',
-    via: 'one',
-    when: 'Sent in response to `merge.ask` if the requester’s state transfer is not committed yet, and in response to each `merge.part` but the last.',
-    payload: Type.Object({
-      district,
-      store: required(nameSchema, 'Id of the leader’s store.'),
-      reply,
-      part: optional(count, 'Number of the requested part, from 0, which is the default.'),
-    }),
-  },
-  'merge.part': {
-    scope: 'open',
-    from: 'a node that may merge into another cluster',
-    to: 'the reply address given in the invitation',
-    via: 'one',
-    when: 'Sent in response to `merge.invite`. If no invitation follows within `retryMs`, the node repeats `merge.ask`.',
-    payload: Type.Object({
-      district,
-      store: required(nameSchema, 'The store id from the invitation.'),
-      leader: required(addressSchema, 'The reply address from the invitation.'),
-      reply,
-      version: required(
-        stateTransferVersionSchema,
-        'Digest of the state transfer, and the position of the sender’s last log entry.',
-      ),
-      part: required(count, 'Number of this part, from 0.'),
-      isLast: required(Type.Boolean(), 'True if no part follows.'),
-      isInherited: optional(Type.Boolean(), 'True if the sender’s cluster keeps no registers.'),
-      records: required(
-        Type.Array(commandRecordSchema),
-        'Commands and descriptions from files, each with the registers that hold it.',
-      ),
-      roster: required(
-        Type.Array(mergedMemberSchema, { maxItems: MEMBERS_MAX }),
-        'Members of the sender’s cluster.',
-      ),
-      history: required(
-        Type.Array(historyEntrySchema, { maxItems: HISTORY_MAX }),
-        'Entries of the sender’s history.',
-      ),
-      unverified,
-      receivedAtMs,
     }),
   },
   'merge.refuse': {
@@ -121,11 +74,6 @@ export const mergeMessages = {
     payload: Type.Object({
       district,
       reason: required(Type.String({ maxLength: 300 }), 'The obstacle, for the operator.'),
-      records: optional(
-        Type.Array(commandRecordSchema),
-        'The command that retired the requester, if that is the obstacle.',
-      ),
-      unverified,
     }),
   },
   /**

@@ -38,6 +38,9 @@ export const PLANS_MAX = 100;
 export const MOVEMENTS_MAX = 200;
 export const LANES_MAX = 128;
 
+/** The id of an intersection or a signal group in a message. */
+export const entityId = Type.String({ maxLength: 200 });
+
 const nodeSchema = (description?: string) =>
   Type.String({
     minLength: 1,

@@ -5,7 +5,7 @@
 import type { Clock } from '../../actors/bus/clock.ts';
 import type { GreenwaveNode } from '../../actors/district/node/node.ts';
 import { valueAt } from '../../machines/collections/immutable-map.ts';
-import type { Emitted } from '../../protocol/cluster/event.ts';
+import type { Emitted } from '../../protocol/district/events/event.ts';
 import { DETECTION_MS, DURATION_MS, type Occurrences, recordFaults } from './fault-reports.ts';
 import { describeLeaderLoss, describeLeaderless, listAlarmFaults } from './member-faults.ts';
 

@@ -11,13 +11,13 @@ import type { Store, StoreOrigin } from '../../actors/io/storage.ts';
 import { createMember } from '../../actors/node/member.ts';
 import { replayLog } from '../../machines/cluster/consensus/stored-log.ts';
 import { ConfigError } from '../../protocol/assert.ts';
-import type { Fact } from '../../protocol/cluster/event.ts';
 import {
   type Discovery,
   discoveryDefault,
   discoverySchema,
   lan,
 } from '../../protocol/cluster/timing.ts';
+import type { Fact } from '../../protocol/district/events/event.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { Type } from '../../protocol/schema.ts';
 import { type SchemaCheck, schemaCheck } from '../../protocol/schema-check.ts';

@@ -2,9 +2,8 @@
  * Passes the events of a member's successive incarnations on to the application. An incarnation that
  * ends reports nothing more, so what it has begun is ended here: its leader and its peers.
  */
-import type { Emitted, Fact } from '../../protocol/cluster/event.ts';
-import { facts } from '../../protocol/cluster/local-events.ts';
-import { UNJOURNALED_FACTS } from '../../protocol/district/journal/journal.ts';
+import type { Emitted, Fact } from '../../protocol/district/events/event.ts';
+import { facts, UNJOURNALED_FACTS } from '../../protocol/district/events/local-events.ts';
 
 interface Listeners {
   readonly id: string;

@@ -11,7 +11,7 @@ import type {
   NotSentCode,
   RoleEvent,
 } from '../../protocol/cluster/application-events.ts';
-import type { BusEvent } from '../../protocol/cluster/event.ts';
+import type { BusEvent } from '../../protocol/district/events/event.ts';
 import { messageOf } from '../../protocol/error-message.ts';
 import { isRecord, parseValidJson } from '../../protocol/json.ts';
 import { checkEvent } from './json-value.ts';

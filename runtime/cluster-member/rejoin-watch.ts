@@ -10,8 +10,8 @@ import {
   type RejoinEvent,
   rejoinMachine,
 } from '../../machines/cluster/member-lifecycle/rejoin.ts';
-import type { BusEvent } from '../../protocol/cluster/event.ts';
 import { VOLATILE_STORE } from '../../protocol/cluster/roster.ts';
+import type { BusEvent } from '../../protocol/district/events/event.ts';
 import { isRemoved, readReplica } from '../departure/cluster-view.ts';
 
 const readOwnLog = (getSnapshot: GreenwaveNode['getSnapshot']): OwnLog | undefined => {

@@ -9,8 +9,8 @@ import type { Clock } from '../../actors/bus/clock.ts';
 import { readRosterView } from '../../actors/node/roster-view.ts';
 import { tentativeState } from '../../machines/cluster/consensus/replica-state.ts';
 import { valueAt } from '../../machines/collections/immutable-map.ts';
-import type { Emitted } from '../../protocol/cluster/event.ts';
 import { MEMBERS_MAX, type Voter } from '../../protocol/cluster/log-commands.ts';
+import type { Emitted } from '../../protocol/district/events/event.ts';
 import { readReplica } from '../departure/cluster-view.ts';
 import type { Proposer } from '../departure/retirement-requests.ts';
 

@@ -4,7 +4,7 @@
  * retries indefinitely, so without this warning it would report nothing.
  */
 import type { Clock } from '../../actors/bus/clock.ts';
-import type { Emitted } from '../../protocol/cluster/event.ts';
+import type { Emitted } from '../../protocol/district/events/event.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { formatList } from '../../protocol/list-text.ts';

@@ -12,7 +12,7 @@ import type { Context as Detector } from '../../machines/cluster/membership/dete
 import { phiAfter } from '../../machines/cluster/membership/phi-accrual.ts';
 import { intervalStatsOf } from '../../machines/cluster/membership/suspicion.ts';
 import { readProcessMetrics, TimerLag } from '../../platform/process-metrics.ts';
-import type { BusEvent } from '../../protocol/cluster/event.ts';
+import type { BusEvent } from '../../protocol/district/events/event.ts';
 import type { Order } from '../../protocol/district/log/operator-orders.ts';
 import { type NodeStatus, RECENT_ALARM_MS } from '../../protocol/host-status.ts';
 

@@ -2,8 +2,8 @@
 import { createActor } from 'xstate';
 import type { GreenwaveNode } from '../../actors/district/node/node.ts';
 import { termAt } from '../../machines/cluster/consensus/log.ts';
-import type { BusEvent } from '../../protocol/cluster/event.ts';
 import type { ActorState, Batch } from '../../protocol/cluster/replicated-actor.ts';
+import type { BusEvent } from '../../protocol/district/events/event.ts';
 import type { Command } from '../../protocol/district/log/log-commands.ts';
 import type { ClusterMemberInput } from '../cluster-member/cluster-member.ts';
 import { startMember } from '../cluster-member/join-cluster.ts';

@@ -2,8 +2,9 @@
  * Checks that no preemption is served late or again. A script registers each call that it places, and
  * the checker compares that with what the nodes do. It knows nothing of their countdowns.
  */
-import type { Emitted } from '../../protocol/cluster/event.ts';
+
 import type { Intersection } from '../../protocol/district/district.ts';
+import type { Emitted } from '../../protocol/district/events/event.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 
 export const callInvariants = {

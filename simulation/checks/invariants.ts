@@ -15,8 +15,8 @@ import {
   type LampObservation,
   type SafetyViolation,
 } from '../../protocol/cabinet/lamp-safety-checker.ts';
-import type { Emitted } from '../../protocol/cluster/event.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
+import type { Emitted } from '../../protocol/district/events/event.ts';
 import {
   createWaitingLimitChecker,
   type WaitingLimitChecker,

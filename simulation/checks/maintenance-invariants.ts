@@ -7,10 +7,10 @@
  */
 import type { CommandOutcome } from '../../actors/requests/command-submitter.ts';
 import { HISTORY_MAX, readAudit } from '../../protocol/cluster/audit.ts';
-import type { Emitted } from '../../protocol/cluster/event.ts';
 import { requestIdOf } from '../../protocol/cluster/log-commands.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
+import type { Emitted } from '../../protocol/district/events/event.ts';
 import { decodeCommand } from '../../protocol/district/log/decoded-command.ts';
 import type { Command, State } from '../../protocol/district/log/log-commands.ts';
 import { orderedLamps, targetsOf } from '../../protocol/district/log/operator-orders.ts';

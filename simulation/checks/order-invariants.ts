@@ -3,9 +3,9 @@
  * their duration. Only commands that were reported with {@link OrderChecker.submitted} are checked.
  */
 import type { CommandOutcome } from '../../actors/requests/command-submitter.ts';
-import type { Emitted } from '../../protocol/cluster/event.ts';
 import { requestIdOf } from '../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
+import type { Emitted } from '../../protocol/district/events/event.ts';
 import type { Command } from '../../protocol/district/log/log-commands.ts';
 import { orderedLamps, targetsOf } from '../../protocol/district/log/operator-orders.ts';
 import { isShared } from '../../protocol/district/queries.ts';

@@ -8,9 +8,9 @@
  */
 import { LATE_MS, tailMs } from '../../machines/signals/shared-intersection/grant.ts';
 import { isGreen, type Lamp, type Lamps } from '../../protocol/cabinet/lamp.ts';
-import type { Emitted } from '../../protocol/cluster/event.ts';
 import { lan } from '../../protocol/cluster/timing.ts';
 import type { Group, Intersection } from '../../protocol/district/district.ts';
+import type { Emitted } from '../../protocol/district/events/event.ts';
 import type { Command } from '../../protocol/district/log/log-commands.ts';
 import { targetsOf } from '../../protocol/district/log/operator-orders.ts';
 import { isShared } from '../../protocol/district/queries.ts';

@@ -3,7 +3,7 @@
  * and newer terms, and for candidates with shorter, longer, older and newer logs.
  */
 import type { LogEnd } from '../../machines/cluster/consensus/quorum.ts';
-import type { Message } from '../../protocol/cluster/messages.ts';
+import type { Message } from '../../protocol/district/events/messages.ts';
 import { checkHeartbeat, checkResponse, exchange, GRACE_PERIOD_MS } from './exchange.ts';
 import type { FakePeer } from './fake-peer.ts';
 import type { RequirementId } from './requirements.ts';

@@ -2,8 +2,8 @@
  * Sends a message to the node under test, waits for its responses, and compares them with the
  * responses of the reference node.
  */
-import type { InboundMessageOf } from '../../protocol/cluster/event.ts';
-import type { Message } from '../../protocol/cluster/messages.ts';
+import type { InboundMessageOf } from '../../protocol/district/events/event.ts';
+import type { Message } from '../../protocol/district/events/messages.ts';
 import { describeLoss } from './connection-loss.ts';
 import type { FakePeer } from './fake-peer.ts';
 import { isOfType, REORDER_WINDOW_MS, type ReceivedMessage } from './recorder.ts';

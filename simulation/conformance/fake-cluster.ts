@@ -7,9 +7,9 @@
 import type { Clock } from '../../actors/bus/clock.ts';
 import { PROTOCOL_VERSION } from '../../protocol/cluster/codec.ts';
 import type { MessageAuthenticator } from '../../protocol/cluster/message-authentication.ts';
-import type { Message } from '../../protocol/cluster/messages.ts';
 import { REQUIRED_FEATURES } from '../../protocol/cluster/required-features.ts';
 import { type Contract, contractDigest } from '../../protocol/cluster/timing.ts';
+import type { Message } from '../../protocol/district/events/messages.ts';
 import { FakePeer } from './fake-peer.ts';
 import { LeaderLog } from './leader-log.ts';
 

@@ -2,9 +2,10 @@
 import type { Clock } from '../../actors/bus/clock.ts';
 import { FreshnessChallenge } from '../../actors/wire/freshness-challenge.ts';
 import { messageAs } from '../../actors/wire/replay-check.ts';
-import { decode, encode, type Sender } from '../../protocol/cluster/codec.ts';
+import { encode, type Sender } from '../../protocol/cluster/codec.ts';
 import type { MessageAuthenticator } from '../../protocol/cluster/message-authentication.ts';
-import type { Message } from '../../protocol/cluster/messages.ts';
+import { decode } from '../../protocol/district/events/codec.ts';
+import type { Message } from '../../protocol/district/events/messages.ts';
 import type { Address, Loss, Origin, Port, Transport } from '../../transport/transport.ts';
 
 export interface FakePeerOptions {

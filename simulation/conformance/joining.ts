@@ -3,9 +3,9 @@
  * becomes a voter.
  */
 
-import type { Message, MessageType } from '../../protocol/cluster/messages.ts';
 import { listMissingFeatures } from '../../protocol/cluster/required-features.ts';
 import { contractDigest } from '../../protocol/cluster/timing.ts';
+import type { Message, MessageType } from '../../protocol/district/events/messages.ts';
 import { checkHeartbeat, checkResponse, exchange, GRACE_PERIOD_MS } from './exchange.ts';
 import { isOfType, type ReceivedMessage } from './recorder.ts';
 import type { Script } from './script-runner.ts';

@@ -5,7 +5,7 @@
  */
 
 import type { Only } from '../../protocol/cluster/event.ts';
-import type { Message } from '../../protocol/cluster/messages.ts';
+import type { Message } from '../../protocol/district/events/messages.ts';
 import type { Command, Entry, State } from '../../protocol/district/log/log-commands.ts';
 
 /** The snapshot that a new member fetches. It covers all entries up to and including `index`. */

@@ -2,7 +2,7 @@
  * Tests that a node responds to probes, announcements, duplicate-id challenges and lease requests,
  * performs indirect probes, and sends its heartbeats on time.
  */
-import type { Message } from '../../protocol/cluster/messages.ts';
+import type { Message } from '../../protocol/district/events/messages.ts';
 import { quantile } from '../../protocol/quantile.ts';
 import { logEndOf, requestVote } from './elections.ts';
 import { checkHeartbeat, checkResponse, exchange, GRACE_PERIOD_MS } from './exchange.ts';

@@ -3,7 +3,7 @@
  * which test is running.
  */
 import type { Only } from '../../protocol/cluster/event.ts';
-import type { Message } from '../../protocol/cluster/messages.ts';
+import type { Message } from '../../protocol/district/events/messages.ts';
 import {
   isOfType,
   type NodeUnderTest,

@@ -4,7 +4,7 @@
  * an index and a term identify one entry, and committed entries stay committed.
  */
 import type { LogEnd } from '../../machines/cluster/consensus/quorum.ts';
-import type { Message } from '../../protocol/cluster/messages.ts';
+import type { Message } from '../../protocol/district/events/messages.ts';
 import { createRandom, type Random } from '../district/random.ts';
 import { logEndOf, preVote, requestVote } from './elections.ts';
 import { checkHeartbeat, checkResponse } from './exchange.ts';

@@ -2,9 +2,9 @@
  * Decodes and records the messages of the node under test, together with the fake peer that
  * received each one. Reports malformed messages.
  */
-import { decode } from '../../protocol/cluster/codec.ts';
-import type { InboundMessage, InboundMessageOf } from '../../protocol/cluster/event.ts';
-import type { MessageType } from '../../protocol/cluster/messages.ts';
+import { decode } from '../../protocol/district/events/codec.ts';
+import type { InboundMessage, InboundMessageOf } from '../../protocol/district/events/event.ts';
+import type { MessageType } from '../../protocol/district/events/messages.ts';
 import {
   type Address,
   DATAGRAM_BYTES_MAX,

@@ -9,10 +9,10 @@ import { createBusQueue, createRoutingTable, type TimestampedEvent } from '../..
 import { emptyStoredState } from '../../actors/io/storage.ts';
 import type { LogEnd } from '../../machines/cluster/consensus/quorum.ts';
 import { nodeMachines } from '../../machines/node.ts';
-import type { BusEvent, Emitted } from '../../protocol/cluster/event.ts';
-import type { Message } from '../../protocol/cluster/messages.ts';
-import type { Send } from '../../protocol/cluster/requests.ts';
 import type { Timing } from '../../protocol/cluster/timing.ts';
+import type { BusEvent, Emitted } from '../../protocol/district/events/event.ts';
+import type { Message } from '../../protocol/district/events/messages.ts';
+import type { Send } from '../../protocol/district/events/requests.ts';
 
 export interface ReferenceNodeOptions {
   readonly id: string;

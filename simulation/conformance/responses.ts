@@ -7,10 +7,10 @@
  */
 
 import type { Only } from '../../protocol/cluster/event.ts';
-import type { Message, MessageType } from '../../protocol/cluster/messages.ts';
-import type { Send } from '../../protocol/cluster/requests.ts';
 import { omit } from '../../protocol/collections.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
+import type { Message, MessageType } from '../../protocol/district/events/messages.ts';
+import type { Send } from '../../protocol/district/events/requests.ts';
 import type { ReceivedMessage } from './recorder.ts';
 
 /** Message types that a node sends only in response to another message. */

@@ -3,8 +3,8 @@
  * test, the reference node and the results. Test scripts use the session to send messages and to
  * wait for responses.
  */
-import type { Message } from '../../protocol/cluster/messages.ts';
-import type { Send } from '../../protocol/cluster/requests.ts';
+import type { Message } from '../../protocol/district/events/messages.ts';
+import type { Send } from '../../protocol/district/events/requests.ts';
 import type { Address, Loss, Transport } from '../../transport/transport.ts';
 import { FakeCluster, type FakeClusterOptions } from './fake-cluster.ts';
 import type { FakePeer, MessageOverride } from './fake-peer.ts';

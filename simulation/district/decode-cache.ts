@@ -11,8 +11,8 @@
  * different program.
  */
 import { createLruCache } from '../../machines/collections/lru-cache.ts';
-import { type Decoded, decode } from '../../protocol/cluster/codec.ts';
-import type { InboundMessage, InboundMessageOf } from '../../protocol/cluster/event.ts';
+import { type Decoded, decode } from '../../protocol/district/events/codec.ts';
+import type { InboundMessage, InboundMessageOf } from '../../protocol/district/events/event.ts';
 import type { Command } from '../../protocol/district/log/log-commands.ts';
 import { memoise } from '../../protocol/memoise.ts';
 

@@ -23,9 +23,9 @@ import {
 import type { NodeMachines } from '../../machines/node.ts';
 import type { Alarm } from '../../protocol/alarms.ts';
 import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
-import type { Emitted } from '../../protocol/cluster/event.ts';
 import type { MessageAuthenticator } from '../../protocol/cluster/message-authentication.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
+import type { Emitted } from '../../protocol/district/events/event.ts';
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import type { Command } from '../../protocol/district/log/log-commands.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';

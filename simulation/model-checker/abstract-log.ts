@@ -7,7 +7,7 @@
  * The abstraction must allow every behaviour of the real log. A request is committed immediately,
  * later or never. The list of committed entries is append-only.
  */
-import type { BusEvent, Emitted } from '../../protocol/cluster/event.ts';
+import type { BusEvent, Emitted } from '../../protocol/district/events/event.ts';
 import type { FaultKind } from './fault-budget.ts';
 import type { NodeView, Transition } from './node-model.ts';
 

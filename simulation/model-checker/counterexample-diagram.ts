@@ -9,7 +9,7 @@
  *     T X S W ?       timeout, crash, start, completed write, request
  */
 
-import type { InboundMessage } from '../../protocol/cluster/event.ts';
+import type { InboundMessage } from '../../protocol/district/events/event.ts';
 import type { Move, StateSpace } from './cluster-state-space.ts';
 import type { NodeView, Stimulus, Transition } from './node-model.ts';
 

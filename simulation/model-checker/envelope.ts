@@ -6,9 +6,11 @@
  */
 
 import { canonicalText } from '../../protocol/canonical-text.ts';
-import { decode, encode } from '../../protocol/cluster/codec.ts';
-import type { InboundMessage } from '../../protocol/cluster/event.ts';
-import { ALL, type Send } from '../../protocol/cluster/requests.ts';
+import { encode } from '../../protocol/cluster/codec.ts';
+import { ALL } from '../../protocol/cluster/requests.ts';
+import { decode } from '../../protocol/district/events/codec.ts';
+import type { InboundMessage } from '../../protocol/district/events/event.ts';
+import type { Send } from '../../protocol/district/events/requests.ts';
 
 /** A message in flight to one node. */
 export interface Envelope {

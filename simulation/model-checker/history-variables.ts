@@ -6,7 +6,7 @@
  */
 import type { Replica } from '../../machines/cluster/consensus/replica-state.ts';
 import { canonicalText } from '../../protocol/canonical-text.ts';
-import type { BusEvent } from '../../protocol/cluster/event.ts';
+import type { BusEvent } from '../../protocol/district/events/event.ts';
 import type { NodeView } from './node-model.ts';
 
 interface CommittedEntry {

@@ -3,7 +3,7 @@
  * properties to check. A model contains no protocol logic. It selects machines, and supplies the
  * events that the omitted machines would emit.
  */
-import type { BusEvent, Emitted } from '../../protocol/cluster/event.ts';
+import type { BusEvent, Emitted } from '../../protocol/district/events/event.ts';
 import type { AbstractLog } from './abstract-log.ts';
 import type { Disk } from './disk-model.ts';
 import type { Bounds } from './fault-budget.ts';

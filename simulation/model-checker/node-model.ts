@@ -21,9 +21,10 @@ import {
   receiversOf,
 } from '../../actors/bus/bus.ts';
 import { canonicalText } from '../../protocol/canonical-text.ts';
-import { hasOpenScope } from '../../protocol/cluster/codec.ts';
-import type { BusEvent, Emitted } from '../../protocol/cluster/event.ts';
-import type { Send, Write } from '../../protocol/cluster/requests.ts';
+import type { Write } from '../../protocol/cluster/requests.ts';
+import { hasOpenScope } from '../../protocol/district/events/codec.ts';
+import type { BusEvent, Emitted } from '../../protocol/district/events/event.ts';
+import type { Send } from '../../protocol/district/events/requests.ts';
 import { computeTicketOffset, normalForms } from './context-normal-form.ts';
 import {
   advanceDeadlines,

@@ -5,7 +5,7 @@
  */
 
 import { canonicalText } from '../../protocol/canonical-text.ts';
-import type { Emitted } from '../../protocol/cluster/event.ts';
+import type { Emitted } from '../../protocol/district/events/event.ts';
 import { isLate } from './discrete-time.ts';
 import type { Envelope } from './envelope.ts';
 import { type FaultKind, faultKinds } from './fault-budget.ts';

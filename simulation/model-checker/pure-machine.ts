@@ -13,7 +13,7 @@ import {
   type ExecutableActionObject,
 } from 'xstate';
 import { canonicalText } from '../../protocol/canonical-text.ts';
-import type { Emitted } from '../../protocol/cluster/event.ts';
+import type { Emitted } from '../../protocol/district/events/event.ts';
 import { compileCopy } from '../../xstate-tools/compiler/compiled-copies.ts';
 import type { Normalise } from './context-normal-form.ts';
 import { Interner } from './interner.ts';

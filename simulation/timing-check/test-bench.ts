@@ -13,10 +13,10 @@ import {
 } from '../../machines/signals/vehicle-detection/arrivals.ts';
 import type { FallbackCycle } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
-import type { Emitted, Fact } from '../../protocol/cluster/event.ts';
-import type { ShowLampsRequest } from '../../protocol/cluster/requests.ts';
 import { lan } from '../../protocol/cluster/timing.ts';
 import type { Intersection, Link } from '../../protocol/district/district.ts';
+import type { Emitted, Fact } from '../../protocol/district/events/event.ts';
+import type { ShowLampsRequest } from '../../protocol/district/events/requests.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import { compileCopy } from '../../xstate-tools/compiler/compiled-copies.ts';
 import { LampCommandChecker } from '../checks/lamp-command-checker.ts';

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { formatJournalLine } from '../../cli/output/journal-text.ts';
 import { formatStatusLines } from '../../cli/output/status-text.ts';
-import type { InboundMessage } from '../../protocol/cluster/event.ts';
+import type { InboundMessage } from '../../protocol/district/events/event.ts';
 import { formatMode } from '../../protocol/district/status/control-mode.ts';
 import { computeStatus } from '../../runtime/district/operator/district-status.ts';
 import { ReceivedStatuses } from '../../runtime/district/operator/received-statuses.ts';

@@ -1,6 +1,6 @@
 /** Compares the tolerance that `status` promises with what a district survives. */
 import { expect } from 'vitest';
-import type { InboundMessage } from '../../protocol/cluster/event.ts';
+import type { InboundMessage } from '../../protocol/district/events/event.ts';
 import { computeStatus } from '../../runtime/district/operator/district-status.ts';
 import { ReceivedStatuses } from '../../runtime/district/operator/received-statuses.ts';
 import { createRandom } from '../../simulation/district/random.ts';

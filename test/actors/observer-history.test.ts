@@ -1,6 +1,6 @@
 /** Tests that an observer fetches the history only if it needs it. */
 import { expect, test } from 'vitest';
-import { decode } from '../../protocol/cluster/codec.ts';
+import { decode } from '../../protocol/district/events/codec.ts';
 import { createObserverNode } from '../../runtime/district/operator/observer-node.ts';
 import { COMMITTED, darkOrder, FaultyDistrict, replicaOf } from './faulty-district.ts';
 

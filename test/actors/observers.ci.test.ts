@@ -1,8 +1,9 @@
 /** Tests that observers influence neither the bootstrap nor elections nor merges. */
 import { expect, test } from 'vitest';
-import { decode, encode } from '../../protocol/cluster/codec.ts';
-import type { BusEvent } from '../../protocol/cluster/event.ts';
+import { encode } from '../../protocol/cluster/codec.ts';
 import { contractDigest } from '../../protocol/cluster/timing.ts';
+import { decode } from '../../protocol/district/events/codec.ts';
+import type { BusEvent } from '../../protocol/district/events/event.ts';
 import { createObserverNode } from '../../runtime/district/operator/observer-node.ts';
 import { COMMITTED, darkOrder, FaultyDistrict, replicaOf } from './faulty-district.ts';
 

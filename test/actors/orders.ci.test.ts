@@ -1,6 +1,6 @@
 /** Tests that an input override takes effect on a node's lamps and is reported to observers. */
 import { expect, test } from 'vitest';
-import type { InboundMessageOf } from '../../protocol/cluster/event.ts';
+import type { InboundMessageOf } from '../../protocol/district/events/event.ts';
 import type { Order } from '../../protocol/district/log/operator-orders.ts';
 import { TestDistrict } from './test-district.ts';
 

@@ -3,7 +3,7 @@
  * and that a long rest delays nothing which depends on them.
  */
 import { expect, test, vi } from 'vitest';
-import { decode } from '../../protocol/cluster/codec.ts';
+import { decode } from '../../protocol/district/events/codec.ts';
 import { createNode } from '../../runtime/district/create-node.ts';
 import type { Keyring } from '../../runtime/keys/authentication/keyring.ts';
 import type { Transport } from '../../transport/transport.ts';

@@ -1,7 +1,7 @@
 /** Tests that the leader's reasons for not retiming an intersection reach `status`. */
 import { expect, test } from 'vitest';
 import { formatStatusLines } from '../../cli/output/status-text.ts';
-import type { InboundMessage } from '../../protocol/cluster/event.ts';
+import type { InboundMessage } from '../../protocol/district/events/event.ts';
 import { formatExclusion } from '../../protocol/district/status/retiming-exclusion.ts';
 import { computeStatus } from '../../runtime/district/operator/district-status.ts';
 import { ReceivedStatuses } from '../../runtime/district/operator/received-statuses.ts';

@@ -1,7 +1,7 @@
 /** Starts a district of real node processes for a test, and waits until it has committed a plan. */
 
-import type { Fact } from '../../protocol/cluster/event.ts';
 import type { DistrictFile } from '../../protocol/district/district.ts';
+import type { Fact } from '../../protocol/district/events/event.ts';
 import { firstNodePort } from '../ports.ts';
 import type { Process, Sandbox } from './processes.ts';
 

@@ -1,10 +1,11 @@
 /** `greenwave status` does not mistake a lost alarm report for the absence of alarms. */
 
 import { expect, onTestFinished, test } from 'vitest';
-import { decode, encode } from '../../protocol/cluster/codec.ts';
-import type { InboundMessageOf } from '../../protocol/cluster/event.ts';
-import type { Message } from '../../protocol/cluster/messages.ts';
+import { encode } from '../../protocol/cluster/codec.ts';
 import { discoveryDefault } from '../../protocol/cluster/timing.ts';
+import { decode } from '../../protocol/district/events/codec.ts';
+import type { InboundMessageOf } from '../../protocol/district/events/event.ts';
+import type { Message } from '../../protocol/district/events/messages.ts';
 import { NODE_FEATURES } from '../../protocol/district/log/features.ts';
 import { udpTcp } from '../../transport/sockets/udp-tcp.ts';
 import { crossroads } from './crossroads.ts';

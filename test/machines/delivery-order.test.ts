@@ -4,7 +4,7 @@ import { type AnyStateMachine, createActor } from 'xstate';
 import { createBusQueue, createRoutingTable } from '../../actors/bus/bus.ts';
 import { assertDeliveryOrder, DELIVERY_RULES } from '../../machines/delivery-order.ts';
 import { nodeMachines } from '../../machines/node.ts';
-import type { Emitted } from '../../protocol/cluster/event.ts';
+import type { Emitted } from '../../protocol/district/events/event.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 import {
   committedEvent,

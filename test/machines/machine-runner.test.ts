@@ -1,7 +1,7 @@
 /** Tests that the machine runner detects a timer loop that never advances time. */
 import { expect, test } from 'vitest';
 import { setup } from 'xstate';
-import type { Emitted } from '../../protocol/cluster/event.ts';
+import type { Emitted } from '../../protocol/district/events/event.ts';
 import { MachineRunner } from './machine-runner.ts';
 
 const waiting = (delayMs: number) =>

@@ -12,10 +12,11 @@ import {
   type SnapshotFrom,
   transition,
 } from 'xstate';
-import type { Emitted, Only } from '../../protocol/cluster/event.ts';
-import type { Message } from '../../protocol/cluster/messages.ts';
+import type { Only } from '../../protocol/cluster/event.ts';
 import type { Contract } from '../../protocol/cluster/timing.ts';
 import { discoveryDefault, lan } from '../../protocol/cluster/timing.ts';
+import type { Emitted } from '../../protocol/district/events/event.ts';
+import type { Message } from '../../protocol/district/events/messages.ts';
 
 type Unstamped<E> = E extends unknown ? Omit<E, 'at'> : never;
 

@@ -7,7 +7,7 @@ import {
   nonceOf,
   withReply,
 } from '../../machines/district/description/roll-call.ts';
-import type { InboundMessageOf } from '../../protocol/cluster/event.ts';
+import type { InboundMessageOf } from '../../protocol/district/events/event.ts';
 
 /** Each letter of a round is a node that answers in it. */
 const callRoll = (

@@ -4,7 +4,7 @@
  */
 import { expect, test } from 'vitest';
 import type { AnyStateMachine } from 'xstate';
-import type { Emitted } from '../../protocol/cluster/event.ts';
+import type { Emitted } from '../../protocol/district/events/event.ts';
 import type { MachineRunner } from './machine-runner.ts';
 
 export type Step<M extends AnyStateMachine> = Parameters<MachineRunner<M>['send']>[0] | number;

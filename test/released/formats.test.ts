@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { Compile } from 'typebox/schema';
 import { expect, test } from 'vitest';
-import { decode } from '../../protocol/cluster/codec.ts';
+import { decode } from '../../protocol/district/events/codec.ts';
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { createSimulation } from '../../simulation/district/simulation.ts';
 import { PREVIOUS_RELEASE } from '../../tools/releases/previous-release.ts';

@@ -1,7 +1,7 @@
 /** Tests the warnings that a node logs while it waits for its peers. */
 import { expect, test } from 'vitest';
-import type { Emitted } from '../../protocol/cluster/event.ts';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
+import type { Emitted } from '../../protocol/district/events/event.ts';
 import { MissingNodes } from '../../runtime/district/missing-nodes.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 import { crossroads } from '../e2e/crossroads.ts';

@@ -6,10 +6,10 @@
 
 import { readFileSync } from 'node:fs';
 import { nodeMachines } from '../../machines/node.ts';
-import { facts } from '../../protocol/cluster/local-events.ts';
 import { type CommandSchemas, clusterCommands } from '../../protocol/cluster/log-commands.ts';
 import { memberCommands } from '../../protocol/cluster/member-commands.ts';
-import { journalTable, UNJOURNALED_FACTS } from '../../protocol/district/journal/journal.ts';
+import { facts, UNJOURNALED_FACTS } from '../../protocol/district/events/local-events.ts';
+import { journalTable } from '../../protocol/district/journal/journal.ts';
 import { commandTable } from '../../protocol/district/log/log-commands.ts';
 import { resolvePackagePath } from '../../runtime/files/installation.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
@@ -56,14 +56,19 @@ export const groupByTopic = <T extends readonly [string, unknown]>(
  * Returns a function that looks up the doc comment of a property of the exported object `name`. The
  * function returns the comment's first paragraph.
  */
-const createDescriptionLookup = (file: string, name: string): ((key: string) => string) => {
-  const source = readFileSync(`${ROOT}${file}`, 'utf8');
-  const text = source.slice(source.indexOf(`export const ${name} = {`));
+const createDescriptionLookup = (
+  files: readonly string[],
+  name: string,
+): ((key: string) => string) => {
+  const text = files
+    .map((file) => readFileSync(`${ROOT}${file}`, 'utf8'))
+    .map((source) => source.slice(source.indexOf(`export const ${name} = {`)))
+    .join('');
   return (key) => {
     const offset = text.search(new RegExp(`^  '?${key.replace('.', '\\.')}'?: `, 'm'));
     const comment = /\/\*\*((?:(?!\*\/)[\s\S])*)\*\/\n$/.exec(text.slice(0, offset))?.[1];
     if (offset < 0 || !comment)
-      throw new OperatorError(`${key} in ${file} has no doc comment; add one for the manual`);
+      throw new OperatorError(`${key} in ${name} has no doc comment; add one for the manual`);
     const [first = ''] = comment.replace(/^ *\* ?/gm, '').split(/\n\s*\n/);
     return first.replace(/\s+/g, ' ').trim();
   };
@@ -111,7 +116,10 @@ export const journalFields = (): string => {
 };
 
 export const factTables = (): string => {
-  const descriptionOf = createDescriptionLookup('protocol/cluster/local-events.ts', 'facts');
+  const descriptionOf = createDescriptionLookup(
+    ['protocol/cluster/local-events.ts', 'protocol/district/events/local-events.ts'],
+    'facts',
+  );
   const journaled = Object.entries(facts).filter(([type]) => !UNJOURNALED_FACTS.has(type));
   return groupByTopic(journaled)
     .map(([topic, entries]) =>
@@ -132,10 +140,13 @@ export const commandTables = (): string => {
   const descriptionOf = (kind: string, schema: object): string => {
     const isShared = (schemas: CommandSchemas) => schemas[kind] === schema;
     if (isShared(clusterCommands))
-      return createDescriptionLookup('protocol/cluster/log-commands.ts', 'clusterCommands')(kind);
+      return createDescriptionLookup(['protocol/cluster/log-commands.ts'], 'clusterCommands')(kind);
     if (isShared(memberCommands))
-      return createDescriptionLookup('protocol/cluster/member-commands.ts', 'memberCommands')(kind);
-    return createDescriptionLookup('protocol/district/log/log-commands.ts', 'commandTable')(kind);
+      return createDescriptionLookup(
+        ['protocol/cluster/member-commands.ts'],
+        'memberCommands',
+      )(kind);
+    return createDescriptionLookup(['protocol/district/log/log-commands.ts'], 'commandTable')(kind);
   };
   const formatTypedField = ({ name, isOptional, schema }: Field): string =>
     `\`${name}\`${isOptional ? '?' : ''}: ${formatShortType(schema, name)}`;

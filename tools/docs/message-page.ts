@@ -1,6 +1,6 @@
 /** Generates the reference of all messages in docs/reference/protocol.md from their schemas. */
 import type { MessageDefinition } from '../../protocol/cluster/message-definition.ts';
-import { messages } from '../../protocol/cluster/messages.ts';
+import { messages } from '../../protocol/district/events/messages.ts';
 import { groupByTopic } from './journal-pages.ts';
 import { fieldsOf, formatShortType } from './schema-text.ts';
 

@@ -12,9 +12,10 @@ import {
   parseLineFromDriver,
   parseLineFromNode,
 } from '../../protocol/cabinet/lamp-driver-lines.ts';
-import { decode, encode } from '../../protocol/cluster/codec.ts';
-import type { Message } from '../../protocol/cluster/messages.ts';
+import { encode } from '../../protocol/cluster/codec.ts';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
+import { decode } from '../../protocol/district/events/codec.ts';
+import type { Message } from '../../protocol/district/events/messages.ts';
 import { JSON_LIMITS } from '../../protocol/district/file-limits.ts';
 import { journalSchema } from '../../protocol/district/journal/journal.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';

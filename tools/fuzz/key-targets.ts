@@ -5,9 +5,10 @@
 import { sign } from 'node:crypto';
 import { proveResponse, verifyResponse } from '../../gateways/city/client/response-proof.ts';
 import { assert } from '../../protocol/assert.ts';
-import { decode, encode } from '../../protocol/cluster/codec.ts';
+import { encode } from '../../protocol/cluster/codec.ts';
 import { SHARED_KEY } from '../../protocol/cluster/key-records.ts';
-import type { Message } from '../../protocol/cluster/messages.ts';
+import { decode } from '../../protocol/district/events/codec.ts';
+import type { Message } from '../../protocol/district/events/messages.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { Keyring } from '../../runtime/keys/authentication/keyring.ts';
 import { isHolderFile } from '../../runtime/keys/holders/holder-file.ts';

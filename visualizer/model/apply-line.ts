@@ -6,8 +6,8 @@
 
 import { applyOrder, endOrders } from '../../machines/district/commands/overrides.ts';
 import { applyAlarmChange } from '../../protocol/alarms.ts';
-import type { Fact } from '../../protocol/cluster/event.ts';
 import { isVacant } from '../../protocol/cluster/roster.ts';
+import type { Fact } from '../../protocol/district/events/event.ts';
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { decodeCommand } from '../../protocol/district/log/decoded-command.ts';
 import { planOf } from '../../protocol/district/log/free-plans.ts';

@@ -4,9 +4,9 @@
  * their start times; the steps are derived from the journal when a replay begins.
  */
 
-import type { Fact } from '../../protocol/cluster/event.ts';
 import { isSuccession } from '../../protocol/cluster/reason-codes.ts';
 import { LEAVING } from '../../protocol/cluster/roster.ts';
+import type { Fact } from '../../protocol/district/events/event.ts';
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { formatLogCommand, isOperatorCommand } from '../../protocol/district/log/command-traits.ts';
 import { decodeCommand } from '../../protocol/district/log/decoded-command.ts';

@@ -6,7 +6,7 @@
  * finds. Such a report is given as a state or left out, because its time is not that of the event.
  */
 
-import type { Fact } from '../../protocol/cluster/event.ts';
+import type { Fact } from '../../protocol/district/events/event.ts';
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { formatLogCommand } from '../../protocol/district/log/command-traits.ts';
 import { findElectedTerm, isNewEntry } from './clusters.ts';

@@ -5,9 +5,9 @@
  * previous term.
  */
 import type { AnyStateMachine } from 'xstate';
-import { facts } from '../../protocol/cluster/local-events.ts';
-import { messages } from '../../protocol/cluster/messages.ts';
 import { lan } from '../../protocol/cluster/timing.ts';
+import { facts } from '../../protocol/district/events/local-events.ts';
+import { messages } from '../../protocol/district/events/messages.ts';
 import {
   type Context,
   type EventDomain,

@@ -30,10 +30,10 @@ import type { StoredOrders } from '../../../machines/district/orders/stored-orde
 import { isSuperseded } from '../../../machines/district/replicated-state/log-replay.ts';
 import type { Followed } from '../../../machines/followed-commands.ts';
 import type { Stored } from '../../../machines/stored-state.ts';
-import type { BusEvent, Emitted, FactOf } from '../../../protocol/cluster/event.ts';
 import type { Write } from '../../../protocol/cluster/requests.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { BusEvent, Emitted, FactOf } from '../../../protocol/district/events/event.ts';
 import {
   type Command,
   type CommandRecord,

@@ -5,7 +5,8 @@
  * button is forced to active, a new call is placed after each green.
  */
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
-import type { Fact, Only } from '../../../protocol/cluster/event.ts';
+import type { Only } from '../../../protocol/cluster/event.ts';
+import type { Fact } from '../../../protocol/district/events/event.ts';
 import type { Order } from '../../../protocol/district/log/operator-orders.ts';
 
 type Input = Omit<Only<Fact, 'lamps.input'>, 'type'>;

@@ -23,9 +23,10 @@ import type {
   FallbackCycle,
   StoreVersion,
 } from '../../../protocol/cabinet/lamp-driver-lines.ts';
-import type { BusEvent, Fact, Only } from '../../../protocol/cluster/event.ts';
+import type { Only } from '../../../protocol/cluster/event.ts';
 import type { RecordSet } from '../../../protocol/cluster/key-records.ts';
-import type { Flash, ShowLampsRequest } from '../../../protocol/cluster/requests.ts';
+import type { BusEvent, Fact } from '../../../protocol/district/events/event.ts';
+import type { Flash, ShowLampsRequest } from '../../../protocol/district/events/requests.ts';
 import type { Deliver } from '../../bus/bus.ts';
 import { CabinetInputs } from './cabinet-inputs.ts';
 import { DriverKeyReporter } from './driver-key-reporter.ts';

@@ -10,7 +10,7 @@
 import { fromCallback } from 'xstate';
 import type { NodeInput } from '../../../machines/node-input.ts';
 import type { SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
-import type { BusEvent } from '../../../protocol/cluster/event.ts';
+import type { BusEvent } from '../../../protocol/district/events/event.ts';
 import type { Deliver } from '../../bus/bus.ts';
 
 /**

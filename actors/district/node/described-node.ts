@@ -22,9 +22,9 @@ import { hasLog } from '../../../machines/district/description/startup-status.ts
 import { pendingCarried } from '../../../machines/district/merge/carried.ts';
 import { saveCountdowns } from '../../../machines/district/orders/countdowns.ts';
 import { assert } from '../../../protocol/assert.ts';
-import type { BusEvent, Emitted } from '../../../protocol/cluster/event.ts';
 import { canonicalJson, digestOf } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { BusEvent, Emitted } from '../../../protocol/district/events/event.ts';
 import { decodeCommand } from '../../../protocol/district/log/decoded-command.ts';
 import { intersectionOf, isShared } from '../../../protocol/district/queries.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';

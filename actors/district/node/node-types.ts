@@ -7,9 +7,10 @@ import type {
 } from '../../../machines/district/description/description-choice.ts';
 import type { nodeMachines } from '../../../machines/node.ts';
 import type { Forecast } from '../../../machines/signals/vehicle-detection/links/platoon-forecast.ts';
-import type { decode, encode } from '../../../protocol/cluster/codec.ts';
+import type { encode } from '../../../protocol/cluster/codec.ts';
 import type { MessageAuthenticator } from '../../../protocol/cluster/message-authentication.ts';
-import type { Message } from '../../../protocol/cluster/messages.ts';
+import type { decode } from '../../../protocol/district/events/codec.ts';
+import type { Message } from '../../../protocol/district/events/messages.ts';
 import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import type { NodeFeature } from '../../../protocol/district/log/features.ts';
 import type { DescriptionStatus } from '../../../protocol/district/log/intersection-change.ts';

@@ -7,7 +7,7 @@ import {
   type Subscriber,
   withSubscriber,
 } from '../../../machines/district/operator/status-subscribers.ts';
-import type { BusEvent } from '../../../protocol/cluster/event.ts';
+import type { BusEvent } from '../../../protocol/district/events/event.ts';
 import { REPORTED_ORDERS_MAX } from '../../../protocol/district/events/status-messages.ts';
 import { intersectionOf } from '../../../protocol/district/queries.ts';
 import { isWaiting } from '../../../protocol/district/status/startup-status.ts';

@@ -1,8 +1,8 @@
 /** Runs a cabinet's verifier (`command-verification/`) on its node's bus, key records and alarms. */
 
 import type { WatchedEvent } from '../../../machines/district/alarms/watcher.ts';
-import type { BusEvent, Emitted } from '../../../protocol/cluster/event.ts';
 import type { MessageAuthenticator } from '../../../protocol/cluster/message-authentication.ts';
+import type { BusEvent, Emitted } from '../../../protocol/district/events/event.ts';
 import type { Command } from '../../../protocol/district/log/log-commands.ts';
 import type { AlarmRunner } from '../../alarm-list/alarm-runner.ts';
 import type { NodeWiring, ResolvedNodeOptions } from '../../node/node-wiring.ts';

@@ -9,7 +9,7 @@ import { listHolds } from '../../../machines/signals/signal-control/phases-reaso
 import { crossingSensor } from '../../../machines/signals/vehicle-detection/readings/sensor-diagnostics.ts';
 import { isGreen, type Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
-import type { BusEvent } from '../../../protocol/cluster/event.ts';
+import type { BusEvent } from '../../../protocol/district/events/event.ts';
 import {
   createChangeFilter,
   type DetectorReading,

@@ -6,7 +6,7 @@ import { phiAfter } from '../../../machines/cluster/membership/phi-accrual.ts';
 import { intervalStatsOf } from '../../../machines/cluster/membership/suspicion.ts';
 import type { Context as Timebase } from '../../../machines/district/time-base/timebase.ts';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
-import type { Fact } from '../../../protocol/cluster/event.ts';
+import type { Fact } from '../../../protocol/district/events/event.ts';
 import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import { describeLogTail } from './log-tail.ts';
 import { describeTimeBase } from './time-base-line.ts';

@@ -14,7 +14,7 @@
  * definitions.
  */
 import type { AnyActor, AnyActorRef, InspectionEvent } from 'xstate';
-import { messages } from '../../../protocol/cluster/messages.ts';
+import { messages } from '../../../protocol/district/events/messages.ts';
 import { type Clock, realClock } from '../../bus/clock.ts';
 import {
   type ActorIdentity,

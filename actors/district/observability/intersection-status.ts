@@ -4,7 +4,7 @@
 
 import type { SensorState } from '../../../machines/signals/vehicle-detection/readings/sensor-diagnostics.ts';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
-import type { BusEvent } from '../../../protocol/cluster/event.ts';
+import type { BusEvent } from '../../../protocol/district/events/event.ts';
 import {
   REPORTED_SENSORS_MAX,
   SENSOR_CHARS_MAX,

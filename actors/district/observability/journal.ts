@@ -5,16 +5,14 @@
  */
 import type { AnyActorRef } from 'xstate';
 import type { Replica } from '../../../machines/cluster/consensus/replica-state.ts';
-import {
-  type Fact,
-  type FactOf,
-  type InboundMessage,
-  withoutState,
-} from '../../../protocol/cluster/event.ts';
-import { messages } from '../../../protocol/cluster/messages.ts';
-import { ALL, isRequest, type Send } from '../../../protocol/cluster/requests.ts';
+import { messageId } from '../../../protocol/cluster/codec.ts';
+import { withoutState } from '../../../protocol/cluster/event.ts';
+import { ALL } from '../../../protocol/cluster/requests.ts';
+import type { Fact, FactOf, InboundMessage } from '../../../protocol/district/events/event.ts';
+import { UNJOURNALED_FACTS } from '../../../protocol/district/events/local-events.ts';
+import { messages } from '../../../protocol/district/events/messages.ts';
+import { isRequest, type Send } from '../../../protocol/district/events/requests.ts';
 import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
-import { messageId, UNJOURNALED_FACTS } from '../../../protocol/district/journal/journal.ts';
 import type { Trace } from '../../bus/causality.ts';
 import { describeLogTail } from './log-tail.ts';
 import { describeTimeBase } from './time-base-line.ts';

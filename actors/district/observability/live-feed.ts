@@ -14,10 +14,10 @@ import type { AnyActorRef, InspectionEvent } from 'xstate';
 import type { Context as Detector } from '../../../machines/cluster/membership/detector.ts';
 import { nodeMachines } from '../../../machines/node.ts';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
-import type { BusEvent } from '../../../protocol/cluster/event.ts';
-import { facts } from '../../../protocol/cluster/local-events.ts';
-import { messages } from '../../../protocol/cluster/messages.ts';
-import { type JournalLine, UNJOURNALED_FACTS } from '../../../protocol/district/journal/journal.ts';
+import type { BusEvent } from '../../../protocol/district/events/event.ts';
+import { facts, UNJOURNALED_FACTS } from '../../../protocol/district/events/local-events.ts';
+import { messages } from '../../../protocol/district/events/messages.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import type { Clock } from '../../bus/clock.ts';
 import { listCurrentLines } from './current-lines.ts';
 import {

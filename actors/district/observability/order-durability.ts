@@ -8,7 +8,7 @@
  * A file system in memory or an overlay counts only against real lamps, because simulations such as
  * `greenwave up` keep their stores in a temporary directory.
  */
-import type { BusEvent } from '../../../protocol/cluster/event.ts';
+import type { BusEvent } from '../../../protocol/district/events/event.ts';
 
 interface StoreKind {
   readonly isVolatile?: true;

@@ -1,5 +1,5 @@
 /** Describes a time base as a journal line, whose readers do not know the node's monotonic clock. */
-import type { FactOf } from '../../../protocol/cluster/event.ts';
+import type { FactOf } from '../../../protocol/district/events/event.ts';
 import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 
 export const describeTimeBase = (

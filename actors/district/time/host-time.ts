@@ -3,12 +3,12 @@
  * which machines cannot, and leaves the choice of a time to `machines/district/time-base/timebase.ts`.
  */
 import { utcAheadOf } from '../../../machines/district/time-base/local-time.ts';
-import type { BusEvent, Fact, FactOf } from '../../../protocol/cluster/event.ts';
 import {
   CLOCK_TOLERANCE_MS,
   DATE_MS_MAX,
   type LocalClock,
 } from '../../../protocol/cluster/time-base.ts';
+import type { BusEvent, Fact, FactOf } from '../../../protocol/district/events/event.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { Clock } from '../../bus/clock.ts';
 import { createLocalTimeConverter, type LocalTime } from './local-time.ts';

@@ -10,7 +10,7 @@ import {
   readMajorityTime,
   voteOnMajorityTime,
 } from '../../../machines/district/time-base/majority-time.ts';
-import type { BusEvent } from '../../../protocol/cluster/event.ts';
+import type { BusEvent } from '../../../protocol/district/events/event.ts';
 import type { Clock } from '../../bus/clock.ts';
 
 /** A clock that shows an earlier date has never been set. Boards start in 1970, 2000 or 2010. */

@@ -2,7 +2,7 @@
  * Converts a journal into the event logs of a district's intersections. A journal has no sensor
  * readings, so the logs contain no detector events or vehicle calls.
  */
-import type { Fact } from '../../../protocol/cluster/event.ts';
+import type { Fact } from '../../../protocol/district/events/event.ts';
 import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import {
   createPlanNumberLookup,

@@ -1,7 +1,7 @@
 /** The interface between `controller-events.ts` and the modules for each category of log event. */
 import type { CallTiming } from '../../../machines/district/orders/active-calls.ts';
-import type { Fact } from '../../../protocol/cluster/event.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { Fact } from '../../../protocol/district/events/event.ts';
 import type { IntersectionNumbers } from '../../../protocol/district/numbers.ts';
 import type { CabinetEvent } from './cabinet-event.ts';
 

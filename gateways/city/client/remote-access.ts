@@ -9,9 +9,9 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as wait } from 'node:timers/promises';
 import { applyEventToState } from '../../../machines/district/replicated-state/apply-command.ts';
-import type { Emitted, InboundMessage } from '../../../protocol/cluster/event.ts';
 import { requestIdOf } from '../../../protocol/cluster/log-commands.ts';
 import type { OperatorLimits } from '../../../protocol/cluster/operator-limits.ts';
+import type { Emitted, InboundMessage } from '../../../protocol/district/events/event.ts';
 import { findUnsupported } from '../../../protocol/district/log/features.ts';
 import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';

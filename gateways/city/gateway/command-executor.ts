@@ -3,8 +3,8 @@
  * command whose response was lost, so a command that is already committed is answered from memory.
  */
 import type { Audit } from '../../../protocol/cluster/audit.ts';
-import type { BusEvent } from '../../../protocol/cluster/event.ts';
 import { requestIdOf } from '../../../protocol/cluster/log-commands.ts';
+import type { BusEvent } from '../../../protocol/district/events/event.ts';
 import type { DistrictClient } from '../../../runtime/district/operator/district-client.ts';
 import {
   OperatorError,

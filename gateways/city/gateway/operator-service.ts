@@ -8,7 +8,7 @@ import type { Msg, NatsConnection, Subscription } from '@nats-io/transport-node'
 import { realClock } from '../../../actors/bus/clock.ts';
 import { TokenBucket } from '../../../actors/wire/rate-limit.ts';
 import { formatAuthor } from '../../../protocol/cluster/audit.ts';
-import type { BusEvent } from '../../../protocol/cluster/event.ts';
+import type { BusEvent } from '../../../protocol/district/events/event.ts';
 import { formatLogCommand } from '../../../protocol/district/log/command-traits.ts';
 import { Type } from '../../../protocol/schema.ts';
 import { type SchemaCheck, schemaCheck } from '../../../protocol/schema-check.ts';

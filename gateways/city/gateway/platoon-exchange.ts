@@ -5,7 +5,7 @@
  */
 import type { NatsConnection, Subscription } from '@nats-io/transport-node';
 import type { GreenwaveNode } from '../../../actors/district/node/node.ts';
-import type { BusEvent } from '../../../protocol/cluster/event.ts';
+import type { BusEvent } from '../../../protocol/district/events/event.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { BorderForecasts } from '../border-forecasts.ts';
 import { encodeJson } from '../messages.ts';

@@ -4,9 +4,9 @@
  */
 
 import { applyAlarmChange, type DistrictAlarm } from '../../../protocol/alarms.ts';
-import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import { definitionOf } from '../../../protocol/district/alarm-table.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { InboundMessageOf } from '../../../protocol/district/events/event.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import { concernsIntersection } from '../../../protocol/district/status/alarm-rows.ts';
 import {

@@ -8,9 +8,9 @@ import { isAutomaticPlan } from '../../../machines/district/commands/plan-ids.ts
 import type { DistrictAlarm } from '../../../protocol/alarms.ts';
 import { isGreen, type Lamp } from '../../../protocol/cabinet/lamp.ts';
 import type { SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
-import type { InboundMessage } from '../../../protocol/cluster/event.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { InboundMessage } from '../../../protocol/district/events/event.ts';
 import { planOf } from '../../../protocol/district/log/free-plans.ts';
 import type { Preemption, State } from '../../../protocol/district/log/log-commands.ts';
 import type { Order } from '../../../protocol/district/log/operator-orders.ts';

@@ -3,7 +3,7 @@
  * and no access to the cabinet, so they are the site's source when the other sources are missing.
  */
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
-import type { InboundMessage } from '../../../protocol/cluster/event.ts';
+import type { InboundMessage } from '../../../protocol/district/events/event.ts';
 import type { Order } from '../../../protocol/district/log/operator-orders.ts';
 import { findWait, type NodeWait } from '../../../protocol/district/status/startup-status.ts';
 

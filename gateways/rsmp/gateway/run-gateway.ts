@@ -4,9 +4,9 @@
  */
 
 import { realClock } from '../../../actors/bus/clock.ts';
-import type { Emitted, InboundMessage } from '../../../protocol/cluster/event.ts';
-import { messages } from '../../../protocol/cluster/messages.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { Emitted, InboundMessage } from '../../../protocol/district/events/event.ts';
+import { messages } from '../../../protocol/district/events/messages.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { TimedAlarmChange } from '../../../runtime/district/operator/alarm-watch.ts';
 import { type JoinOptions, withObserver } from '../../../runtime/district/operator/observer.ts';

@@ -10,8 +10,9 @@ import {
   CHUNK_CHARS_MAX,
   PREPARE_ENTRIES_MAX,
 } from '../../../protocol/cluster/consensus-messages.ts';
-import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
-import { ALL, type Send } from '../../../protocol/cluster/requests.ts';
+import { ALL } from '../../../protocol/cluster/requests.ts';
+import type { InboundMessageOf } from '../../../protocol/district/events/event.ts';
+import type { Send } from '../../../protocol/district/events/requests.ts';
 import type { State } from '../../../protocol/district/log/log-commands.ts';
 import { describeBacklog } from '../../district/proposals/leader-rules.ts';
 import { entriesAfter, lastIndexOf, termAt } from './log.ts';

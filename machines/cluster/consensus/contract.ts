@@ -40,11 +40,12 @@
  * keep their original duration.
  */
 import { assertEvent, assign, emit, enqueueActions, not, setup } from 'xstate';
-import type { Emitted, Fact, FactOf, Only } from '../../../protocol/cluster/event.ts';
+import type { Only } from '../../../protocol/cluster/event.ts';
 import { findUnreadyMembers } from '../../../protocol/cluster/roster.ts';
 import type { Timing } from '../../../protocol/cluster/timing.ts';
 import { type ContractState, listTimingChanges } from '../../../protocol/cluster/timing-change.ts';
 import { digestOf } from '../../../protocol/digest.ts';
+import type { Emitted, Fact, FactOf } from '../../../protocol/district/events/event.ts';
 import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import { type Pairs, valueAt, withoutPair, withPair } from '../../collections/immutable-map.ts';
 import { applyEventToState, initialState } from '../../district/replicated-state/apply-command.ts';

@@ -21,10 +21,10 @@
  */
 
 import { and, assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
-import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import { VOTERS_MAX, type Voter } from '../../../protocol/cluster/log-commands.ts';
 import { isRetired, isSameVoter, VOLATILE_STORE } from '../../../protocol/cluster/roster.ts';
 import type { Timing } from '../../../protocol/cluster/timing.ts';
+import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/district/events/event.ts';
 import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import { type Pairs, valueAt, withoutPair, withPair } from '../../collections/immutable-map.ts';
 import { applyEventToState, initialState } from '../../district/replicated-state/apply-command.ts';

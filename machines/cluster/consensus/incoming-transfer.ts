@@ -5,7 +5,7 @@
  * transfer simply starts again.
  */
 
-import type { Message } from '../../../protocol/cluster/messages.ts';
+import type { Message } from '../../../protocol/district/events/messages.ts';
 import type { Command } from '../../../protocol/district/log/log-commands.ts';
 import {
   findTransferObstacle,

@@ -42,16 +42,12 @@
  * - A lease that blocks voters from voting, which would delay every failover.
  */
 import { and, assertEvent, assign, enqueueActions, setup } from 'xstate';
-import type {
-  Emitted,
-  FactOf,
-  InboundMessageOf,
-  Stamped,
-} from '../../../protocol/cluster/event.ts';
+import type { Stamped } from '../../../protocol/cluster/event.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import { ALL, type LeaseReadRequest } from '../../../protocol/cluster/requests.ts';
 import type { Timing } from '../../../protocol/cluster/timing.ts';
 import { type LeaseBound, maxLeaseBound } from '../../../protocol/cluster/timing-change.ts';
+import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/district/events/event.ts';
 import { isMajority, isVoter } from './quorum.ts';
 
 /**

@@ -19,7 +19,7 @@
  * the state space of the model checker.
  */
 
-import type { Emitted, InboundMessageOf } from '../../../protocol/cluster/event.ts';
+import type { Emitted, InboundMessageOf } from '../../../protocol/district/events/event.ts';
 import { suggestCommand } from '../../../protocol/suggested-command.ts';
 import { lastIndexOf, lastVoterChangeOf, termAt } from './log.ts';
 import { isFromOtherLeader } from './replica-follower.ts';

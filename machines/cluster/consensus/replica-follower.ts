@@ -2,7 +2,7 @@
  * Follower side of log replication: appends the leader's entries in order, acknowledges those that
  * are on disk, and requests missing ones. Pure helper functions for `replica.ts`.
  */
-import type { Emitted, InboundMessageOf } from '../../../protocol/cluster/event.ts';
+import type { Emitted, InboundMessageOf } from '../../../protocol/district/events/event.ts';
 import { type State, stateSchema } from '../../../protocol/district/log/log-commands.ts';
 import { parseValidJson } from '../../../protocol/json.ts';
 import { schemaCheck } from '../../../protocol/schema-check.ts';

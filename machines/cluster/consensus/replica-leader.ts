@@ -11,11 +11,11 @@ import {
   CHUNK_CHARS_MAX,
   PREPARE_ENTRIES_MAX,
 } from '../../../protocol/cluster/consensus-messages.ts';
-import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import { requestIdOf, VOTERS_MAX, type Voter } from '../../../protocol/cluster/log-commands.ts';
 import { ALL } from '../../../protocol/cluster/requests.ts';
 import { validateActiveContract } from '../../../protocol/cluster/timing-change.ts';
 import { digestOf } from '../../../protocol/digest.ts';
+import type { InboundMessageOf } from '../../../protocol/district/events/event.ts';
 import {
   type Command,
   commandSchemas,

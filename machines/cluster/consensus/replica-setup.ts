@@ -1,14 +1,10 @@
 /** The events, delays, guards and actions of the statechart in `replica.ts`. */
 import { and, assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import { checkCommandFormat } from '../../../protocol/cluster/command-format.ts';
-import type {
-  Emitted,
-  FactOf,
-  InboundMessageOf,
-  Stamped,
-} from '../../../protocol/cluster/event.ts';
-import type { AppendRequest } from '../../../protocol/cluster/requests.ts';
+import type { Stamped } from '../../../protocol/cluster/event.ts';
 import type { Timing } from '../../../protocol/cluster/timing.ts';
+import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/district/events/event.ts';
+import type { AppendRequest } from '../../../protocol/district/events/requests.ts';
 import { commandSchemas } from '../../../protocol/district/log/log-commands.ts';
 import { recordProposalTime, recordReceiptTimes } from '../../district/orders/call-entries.ts';
 import { initialState } from '../../district/replicated-state/apply-command.ts';

@@ -3,9 +3,9 @@
  * persistence. Pure helper functions for `replica.ts`.
  */
 
-import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import type { Timing } from '../../../protocol/cluster/timing.ts';
+import type { Emitted } from '../../../protocol/district/events/event.ts';
 import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import type { Snapshot, StoredLog } from '../../../protocol/district/log/stored-log.ts';
 import {

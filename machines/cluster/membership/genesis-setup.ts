@@ -1,12 +1,12 @@
 /** The events, delays, guards and actions of the statechart in `genesis.ts`. */
 import { and, assertEvent, assign, emit, enqueueActions, not, setup } from 'xstate';
 import { createClusterName, parseClusterRank } from '../../../protocol/cluster/cluster-name.ts';
-import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import type { Ballot, Proposal } from '../../../protocol/cluster/membership-messages.ts';
-import type { Message } from '../../../protocol/cluster/messages.ts';
 import { ALL } from '../../../protocol/cluster/requests.ts';
 import type { Timing } from '../../../protocol/cluster/timing.ts';
+import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/district/events/event.ts';
+import type { Message } from '../../../protocol/district/events/messages.ts';
 import { type Pairs, valueAt, withoutPair, withPair } from '../../collections/immutable-map.ts';
 import { countVoters, OPERATED_VOTERS, type VoterPolicy } from '../voter-policy.ts';
 import { isPreferred, type Sighting } from './cluster-preference.ts';

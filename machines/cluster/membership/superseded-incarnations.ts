@@ -12,9 +12,10 @@
  * that is further ahead than any plausible clock error is ignored
  * (`protocol/cluster/incarnation.ts`).
  */
-import type { FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
+
 import { INCARNATION_STEP_MAX } from '../../../protocol/cluster/incarnation.ts';
-import type { Send } from '../../../protocol/cluster/requests.ts';
+import type { FactOf, InboundMessageOf } from '../../../protocol/district/events/event.ts';
+import type { Send } from '../../../protocol/district/events/requests.ts';
 import { type Announce, type Context, isOwnDistrict, type Step } from './membership-state.ts';
 
 type IncarnationReport =

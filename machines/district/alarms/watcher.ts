@@ -1,11 +1,12 @@
 /** The watchers of a district, which see more than those of its cluster (`cluster/alarms/watcher.ts`). */
 
-import type { BusEvent, Stamped } from '../../../protocol/cluster/event.ts';
+import type { Stamped } from '../../../protocol/cluster/event.ts';
 import type {
   AlarmOwner,
   alarmTable,
   KindOwnedBy,
 } from '../../../protocol/district/alarm-table.ts';
+import type { BusEvent } from '../../../protocol/district/events/event.ts';
 import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import type { Order } from '../../../protocol/district/log/operator-orders.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';

@@ -16,8 +16,8 @@
  */
 import { assertEvent, assign, emit, enqueueActions, not, setup } from 'xstate';
 import type { Lamp, Lamps } from '../../../protocol/cabinet/lamp.ts';
-import type { Emitted, FactOf } from '../../../protocol/cluster/event.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { Emitted, FactOf } from '../../../protocol/district/events/event.ts';
 import type { Changeover } from '../../../protocol/district/log/intersection-change.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
 import {

@@ -16,12 +16,12 @@
  */
 
 import { and, assertEvent, assign, emit, not, setup } from 'xstate';
-import type { Emitted, FactOf } from '../../../protocol/cluster/event.ts';
 import { ROSTER_DIFFERS } from '../../../protocol/cluster/refusal-codes.ts';
 import { isRetired } from '../../../protocol/cluster/roster.ts';
 import type { Timing } from '../../../protocol/cluster/timing.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Intersection, Link } from '../../../protocol/district/district.ts';
+import type { Emitted, FactOf } from '../../../protocol/district/events/event.ts';
 import { decodeCommand } from '../../../protocol/district/log/decoded-command.ts';
 import type { Command, Member, State } from '../../../protocol/district/log/log-commands.ts';
 import { descriptionOf } from '../../../protocol/district/log/roster.ts';

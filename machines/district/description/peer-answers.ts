@@ -3,10 +3,11 @@
  * `startup.ts`. Within a cluster, the most up-to-date log counts. Between clusters nothing is
  * decided here: the overrides of all of them apply, and one other description stops the greens.
  */
-import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
+
 import { VIEW_MAX } from '../../../protocol/cluster/membership-messages.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { InboundMessageOf } from '../../../protocol/district/events/event.ts';
 import type { State } from '../../../protocol/district/log/log-commands.ts';
 import type { Order } from '../../../protocol/district/log/operator-orders.ts';
 

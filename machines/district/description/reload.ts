@@ -4,7 +4,7 @@
  * a duplicate of a running node must not cause, so nothing is sent before the duplicate id check.
  */
 import { assertEvent, emit, not, setup } from 'xstate';
-import type { Emitted, FactOf } from '../../../protocol/cluster/event.ts';
+import type { Emitted, FactOf } from '../../../protocol/district/events/event.ts';
 
 export type Events = FactOf<'membership.settled' | 'lamps.compared'>;
 

@@ -13,8 +13,9 @@
  * that is still in force. So at the start of that round, no node of the file had an order that the
  * board lacks. Like any cabinet, the board may still miss an order that is given later.
  */
-import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
+
 import { digestOf } from '../../../protocol/digest.ts';
+import type { InboundMessageOf } from '../../../protocol/district/events/event.ts';
 import { isOvertaken, type LogPosition, toAnswer } from './peer-answers.ts';
 import type { StoreStatus } from './startup-status.ts';
 

@@ -1,7 +1,8 @@
 /** Builds the response to a starting peer that asks about its intersection (`startup.ts`). */
-import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
-import type { Message } from '../../../protocol/cluster/messages.ts';
+
 import { digestOf } from '../../../protocol/digest.ts';
+import type { InboundMessageOf } from '../../../protocol/district/events/event.ts';
+import type { Message } from '../../../protocol/district/events/messages.ts';
 import { type Order, orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
 import type { Snapshot } from '../../../protocol/district/log/stored-log.ts';
 import { isUndecided, keptDescriptionOf } from '../commands/merge-records.ts';

@@ -1,10 +1,10 @@
 /** The events, delays, guards and actions of the statechart in `startup.ts`. */
 import { assertEvent, assign, emit, enqueueActions, not, setup } from 'xstate';
 import { isGreen } from '../../../protocol/cabinet/lamp.ts';
-import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import { VIEW_MAX } from '../../../protocol/cluster/membership-messages.ts';
 import { ALL } from '../../../protocol/cluster/requests.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
+import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/district/events/event.ts';
 import { orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
 import { isTimed } from '../commands/overrides.ts';

@@ -1,8 +1,8 @@
 /** Decides how the leader of a cluster responds to a node of another cluster that asks to join. */
 
 import { compareGenerations, ranksAbove } from '../../../protocol/cluster/cluster-name.ts';
-import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import { isRetired } from '../../../protocol/cluster/roster.ts';
+import type { InboundMessageOf } from '../../../protocol/district/events/event.ts';
 import type { Command, CommandRecord, State } from '../../../protocol/district/log/log-commands.ts';
 import type { Merges } from '../../../protocol/district/log/merge-record.ts';
 import { intersectionsOf } from '../../../protocol/district/log/roster.ts';

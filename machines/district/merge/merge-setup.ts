@@ -1,17 +1,13 @@
 /** The events, delays, guards and actions of the statechart in `merge.ts`. */
 import { and, assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import { compareGenerations, ranksAbove } from '../../../protocol/cluster/cluster-name.ts';
-import type {
-  Emitted,
-  FactOf,
-  InboundMessageOf,
-  Stamped,
-} from '../../../protocol/cluster/event.ts';
+import type { Stamped } from '../../../protocol/cluster/event.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
-import type { Message } from '../../../protocol/cluster/messages.ts';
 import { ALL, type Write } from '../../../protocol/cluster/requests.ts';
 import { VOLATILE_STORE } from '../../../protocol/cluster/roster.ts';
 import type { Timing } from '../../../protocol/cluster/timing.ts';
+import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/district/events/event.ts';
+import type { Message } from '../../../protocol/district/events/messages.ts';
 import type { StoredLog } from '../../cluster/consensus/replica-state.ts';
 import { applyLogWrite, replayLog } from '../../cluster/consensus/stored-log.ts';
 import { mergesOf } from '../commands/merge-records.ts';

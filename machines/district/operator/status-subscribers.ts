@@ -9,9 +9,10 @@
  * network traffic of a large cluster.
  */
 
-import type { Emitted, FactOf, InboundMessageOf, Only } from '../../../protocol/cluster/event.ts';
-import type { Message } from '../../../protocol/cluster/messages.ts';
+import type { Only } from '../../../protocol/cluster/event.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/district/events/event.ts';
+import type { Message } from '../../../protocol/district/events/messages.ts';
 
 /**
  * Maximum number of concurrent subscribers. Beyond this limit, the oldest subscriber is dropped.

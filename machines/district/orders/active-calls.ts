@@ -15,8 +15,8 @@
  * has expired. A machine that runs without it times a call from its commit, and clears it itself.
  */
 
-import type { FactOf } from '../../../protocol/cluster/event.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { FactOf } from '../../../protocol/district/events/event.ts';
 import { isNetworkCall } from '../../../protocol/district/log/calls.ts';
 import type { Command, Preemption } from '../../../protocol/district/log/log-commands.ts';
 

@@ -3,7 +3,7 @@
  * be committed much later, and whether it has been renewed. Pure helper functions for `replica.ts`.
  */
 
-import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
+import type { InboundMessageOf } from '../../../protocol/district/events/event.ts';
 import { isNetworkCall } from '../../../protocol/district/log/calls.ts';
 import type { Command, Entry } from '../../../protocol/district/log/log-commands.ts';
 import type { LogPosition } from '../replicated-state/log-replay.ts';

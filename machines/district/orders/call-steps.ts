@@ -2,7 +2,7 @@
  * Decides when a node starts, drops and clears the calls that it counts down, and whom it asks for
  * their age. Pure helper functions for `calls.ts`, which gives the reasons.
  */
-import type { Emitted } from '../../../protocol/cluster/event.ts';
+import type { Emitted } from '../../../protocol/district/events/event.ts';
 import type { State } from '../../../protocol/district/log/log-commands.ts';
 import { ANSWER_TIMEOUT_MS } from './call-starts.ts';
 import { computeRemovalAt, GRACE_STEP_MS } from './countdowns.ts';

@@ -27,7 +27,7 @@
  * cluster time, and it jumps when no node that knew it remains.
  */
 import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
-import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
+import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/district/events/event.ts';
 import { isNetworkCall } from '../../../protocol/district/log/calls.ts';
 import { type LogPosition, skipReplay } from '../replicated-state/log-replay.ts';
 import { ANSWER_TIMEOUT_MS } from './call-starts.ts';

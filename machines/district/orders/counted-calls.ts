@@ -3,8 +3,8 @@
  * their age. Pure helper functions for `calls.ts`.
  */
 
-import type { FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
+import type { FactOf, InboundMessageOf } from '../../../protocol/district/events/event.ts';
 import {
   isNetworkCall,
   type NetworkCall,

@@ -7,8 +7,9 @@
  * it adopts only those, each from the entry that gives it, and ends none. The list itself puts
  * nothing in force, so it needs no verification.
  */
-import type { FactOf } from '../../../protocol/cluster/event.ts';
+
 import { digestOf } from '../../../protocol/digest.ts';
+import type { FactOf } from '../../../protocol/district/events/event.ts';
 import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import type { Order } from '../../../protocol/district/log/operator-orders.ts';
 import { intersectionsOf } from '../../../protocol/district/log/roster.ts';

@@ -23,9 +23,9 @@
  * entries that the node has missed, only overrides that are still in force count (`missed-orders.ts`).
  */
 import { assertEvent, assign, enqueueActions, setup } from 'xstate';
-import type { Emitted, FactOf } from '../../../protocol/cluster/event.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { Emitted, FactOf } from '../../../protocol/district/events/event.ts';
 import type { Order } from '../../../protocol/district/log/operator-orders.ts';
 import { isTimed } from '../commands/overrides.ts';
 import { isSuperseded } from '../replicated-state/log-replay.ts';

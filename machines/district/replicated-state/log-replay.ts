@@ -7,7 +7,7 @@
  * a preemption, an override or a description from it.
  */
 
-import type { FactOf } from '../../../protocol/cluster/event.ts';
+import type { FactOf } from '../../../protocol/district/events/event.ts';
 import { planOf } from '../../../protocol/district/log/free-plans.ts';
 import type { StoredLog } from '../../../protocol/district/log/stored-log.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';

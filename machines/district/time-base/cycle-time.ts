@@ -3,8 +3,9 @@
  * machines that time cycles receive it from `timebase.ts`. A program may run one of them on its own
  * and send it `timekeeper.synced`, so they count in cluster time until they have heard of a time base.
  */
-import type { FactOf } from '../../../protocol/cluster/event.ts';
+
 import { DAY_MS } from '../../../protocol/cluster/time-base.ts';
+import type { FactOf } from '../../../protocol/district/events/event.ts';
 
 export interface CycleTime {
   /** Cycle time minus the node's clock, or null while cycle time is unknown. */

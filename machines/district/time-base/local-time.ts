@@ -1,6 +1,7 @@
 /** Calculations with local clocks. Pure helper functions for `timebase.ts`. */
-import type { FactOf } from '../../../protocol/cluster/event.ts';
+
 import { DATE_MS_MAX, DAY_MS, type LocalClock } from '../../../protocol/cluster/time-base.ts';
+import type { FactOf } from '../../../protocol/district/events/event.ts';
 
 /** A smaller error is not corrected, because each correction moves every signal. */
 const ERROR_MS_MAX = 500;

@@ -25,7 +25,6 @@
  * jumps, and local time jumps twice a year.
  */
 import { assertEvent, assign, emit, enqueueActions, not, setup } from 'xstate';
-import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import {
   CLOCK_TOLERANCE_MS,
   DAY_MS,
@@ -34,6 +33,7 @@ import {
 } from '../../../protocol/cluster/time-base.ts';
 import type { Timing } from '../../../protocol/cluster/timing.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
+import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/district/events/event.ts';
 import type { State } from '../../../protocol/district/log/log-commands.ts';
 import { lookUp, withKey, withoutKey } from '../../collections/immutable-map.ts';
 import { hasCorridorPlan } from '../commands/plan-ids.ts';

@@ -22,8 +22,8 @@
  */
 
 import { assertEvent, assign, enqueueActions, setup } from 'xstate';
-import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import type { Timing } from '../../../protocol/cluster/timing.ts';
+import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/district/events/event.ts';
 import { createAdoptCommand, planOf } from '../../../protocol/district/log/free-plans.ts';
 import type { ConfiguredPlan, Plan } from '../../../protocol/district/plan.ts';
 import { resolveSchedule } from '../../../protocol/district/schedule.ts';

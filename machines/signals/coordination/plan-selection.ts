@@ -14,10 +14,10 @@
  * from, however, and so whether it may stay while no plan is due.
  */
 
-import type { FactOf } from '../../../protocol/cluster/event.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Days } from '../../../protocol/district/calendar.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { FactOf } from '../../../protocol/district/events/event.ts';
 import { planOf } from '../../../protocol/district/log/free-plans.ts';
 import type { State } from '../../../protocol/district/log/log-commands.ts';
 import { intersectionsOf } from '../../../protocol/district/log/roster.ts';

@@ -12,9 +12,9 @@
  */
 
 import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
-import type { Emitted, FactOf } from '../../../protocol/cluster/event.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { Emitted, FactOf } from '../../../protocol/district/events/event.ts';
 import { planOf } from '../../../protocol/district/log/free-plans.ts';
 import type { State } from '../../../protocol/district/log/log-commands.ts';
 import { intersectionsOf } from '../../../protocol/district/log/roster.ts';

@@ -16,8 +16,8 @@
  * network, and would not help when the host dies, because the driver dies with it.
  */
 import { and, assertEvent, assign, emit, enqueueActions, not, or, setup } from 'xstate';
-import type { Emitted, FactOf } from '../../../protocol/cluster/event.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { Emitted, FactOf } from '../../../protocol/district/events/event.ts';
 import { orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import { isShared } from '../../../protocol/district/queries.ts';

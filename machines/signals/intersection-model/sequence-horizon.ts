@@ -6,8 +6,9 @@
  * intergreen before it flashes. If the greens do not fit either, the sequence is *cut*: it drops the
  * changes after a certain time, and ends all greens there. The node renews it before that time.
  */
-import type { ShowLampsRequest } from '../../../protocol/cluster/requests.ts';
+
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { ShowLampsRequest } from '../../../protocol/district/events/requests.ts';
 import { SEQUENCE_S_MAX } from '../../../protocol/district/sequence-limit.ts';
 import { cancelChangesAfter } from './green-times.ts';
 import { buildSequence, TAIL_RED_MS } from './stage-sequence.ts';

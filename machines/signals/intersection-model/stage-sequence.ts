@@ -6,8 +6,9 @@
  * Rejected alternative: a list of states for the whole intersection instead of one timeline per
  * signal group. It does not work when several nodes share one intersection.
  */
-import type { ShowLampsRequest } from '../../../protocol/cluster/requests.ts';
+
 import type { Intersection, Stage } from '../../../protocol/district/district.ts';
+import type { ShowLampsRequest } from '../../../protocol/district/events/requests.ts';
 import { greenGroupsOf } from '../../../protocol/district/queries.ts';
 import { findEndingGroups } from './ending-groups.ts';
 import {

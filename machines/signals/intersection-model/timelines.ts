@@ -3,9 +3,9 @@
  * flashing green, amber and red again, for each signal group.
  */
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
-import type { ShowLampsRequest } from '../../../protocol/cluster/requests.ts';
 import { RED_S_MIN } from '../../../protocol/district/cycle-greens.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { ShowLampsRequest } from '../../../protocol/district/events/requests.ts';
 import type { GreenTime, GreenTimes } from './green-times.ts';
 import { type GroupTiming, timingAfter, timingTableOf } from './timing-table.ts';
 

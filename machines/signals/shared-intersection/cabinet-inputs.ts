@@ -4,10 +4,10 @@
  */
 
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
-import type { FactOf } from '../../../protocol/cluster/event.ts';
 import type { Timing } from '../../../protocol/cluster/timing.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { FactOf } from '../../../protocol/district/events/event.ts';
 import { withoutKey } from '../../collections/immutable-map.ts';
 
 /** Interval at which a node renews a preemption while the cabinet's preempt input stays active. */

@@ -24,9 +24,9 @@
  *   contact expects the best available service, and needs to know its limits.
  */
 import { assertEvent, assign, enqueueActions, not, or, setup, stateIn } from 'xstate';
-import type { Emitted, FactOf } from '../../../protocol/cluster/event.ts';
 import type { Timing } from '../../../protocol/cluster/timing.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { Emitted, FactOf } from '../../../protocol/district/events/event.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
 import { sortedKeys } from '../../collections/immutable-map.ts';
 import {

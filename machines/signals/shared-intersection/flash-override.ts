@@ -8,7 +8,7 @@
  * before the interval ends.
  */
 
-import type { Flash } from '../../../protocol/cluster/requests.ts';
+import type { Flash } from '../../../protocol/district/events/requests.ts';
 import { orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
 
 import { findFlashOrder } from '../../district/commands/flash-intervals.ts';

@@ -8,10 +8,10 @@
  * loses clock synchronisation, the affected greens end as soon as the lamp driver allows.
  */
 
-import type { ShowLampsRequest } from '../../../protocol/cluster/requests.ts';
 import type { Timing } from '../../../protocol/cluster/timing.ts';
 import { maxDriftMs } from '../../../protocol/cluster/timing.ts';
 import type { Group, Intersection } from '../../../protocol/district/district.ts';
+import type { ShowLampsRequest } from '../../../protocol/district/events/requests.ts';
 import type { State } from '../../../protocol/district/log/log-commands.ts';
 import type { Interval } from '../../../protocol/district/log/right-of-way.ts';
 import { boundAt, type Estimate } from '../../cluster/consensus/clock-estimate.ts';

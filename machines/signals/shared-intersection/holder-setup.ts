@@ -1,9 +1,9 @@
 /** The events, delays, guards and actions of the statechart in `holder.ts`. */
 import { assertEvent, assign, emit, enqueueActions, not, setup, stateIn } from 'xstate';
-import type { Emitted, FactOf } from '../../../protocol/cluster/event.ts';
-import type { Flash, ShowLampsRequest } from '../../../protocol/cluster/requests.ts';
 import type { Timing } from '../../../protocol/cluster/timing.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { Emitted, FactOf } from '../../../protocol/district/events/event.ts';
+import type { Flash, ShowLampsRequest } from '../../../protocol/district/events/requests.ts';
 import type { State } from '../../../protocol/district/log/log-commands.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
 import { type Estimate, withEstimate } from '../../cluster/consensus/clock-estimate.ts';

@@ -4,8 +4,8 @@
  * functions for `node-timelines.ts`.
  */
 
-import type { ShowLampsRequest } from '../../../protocol/cluster/requests.ts';
 import type { Group } from '../../../protocol/district/district.ts';
+import type { ShowLampsRequest } from '../../../protocol/district/events/requests.ts';
 import { flashingMs, tailMs } from './grant.ts';
 
 type Step = ShowLampsRequest['timelines'][string][number];

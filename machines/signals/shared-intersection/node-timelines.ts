@@ -4,8 +4,9 @@
  * ends greens early when its clock error grows, and starts them late when a lease arrives late.
  * Pure helper functions for `granted-greens.ts`.
  */
-import type { ShowLampsRequest } from '../../../protocol/cluster/requests.ts';
+
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { ShowLampsRequest } from '../../../protocol/district/events/requests.ts';
 import { hasPair } from '../../../protocol/district/signal-rules.ts';
 import { timingTableOf } from '../intersection-model/timing-table.ts';
 import { redAmberMs, tailMs } from './grant.ts';

@@ -7,8 +7,9 @@
  * then schedules the preemption's green. An unresponsive node keeps its right-of-way leases, so the
  * preemption's green is delayed until they expire.
  */
-import type { FactOf } from '../../../protocol/cluster/event.ts';
+
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { FactOf } from '../../../protocol/district/events/event.ts';
 import type { Preemption, State } from '../../../protocol/district/log/log-commands.ts';
 import type { Interval } from '../../../protocol/district/log/right-of-way.ts';
 import { lookUp } from '../../collections/immutable-map.ts';

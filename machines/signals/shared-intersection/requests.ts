@@ -7,9 +7,9 @@
  * the next leader has them. Cabinet demand is sent only to the leader, which ignores stale reports.
  */
 
-import type { FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import type { Timing } from '../../../protocol/cluster/timing.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { FactOf, InboundMessageOf } from '../../../protocol/district/events/event.ts';
 import { decodeCommand } from '../../../protocol/district/log/decoded-command.ts';
 import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import { greenGroupsOf } from '../../../protocol/district/queries.ts';

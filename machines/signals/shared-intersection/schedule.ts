@@ -22,9 +22,9 @@
  */
 
 import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
-import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import { maxDriftMs, type Timing } from '../../../protocol/cluster/timing.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/district/events/event.ts';
 import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import { intersectionsOf } from '../../../protocol/district/log/roster.ts';
 import { isShared } from '../../../protocol/district/queries.ts';

@@ -16,8 +16,8 @@
  */
 import { assertEvent, assign, enqueueActions, setup } from 'xstate';
 import { isGreen, type Lamps } from '../../../protocol/cabinet/lamp.ts';
-import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/district/events/event.ts';
 import type { Command } from '../../../protocol/district/log/log-commands.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
 import {

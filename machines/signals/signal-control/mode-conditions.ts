@@ -1,5 +1,5 @@
 /** Collects the facts from which `mode.ts` selects the control mode. */
-import type { FactOf } from '../../../protocol/cluster/event.ts';
+import type { FactOf } from '../../../protocol/district/events/event.ts';
 import { type Order, orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
 import { needsCycle } from './actuated/kept-cycle.ts';

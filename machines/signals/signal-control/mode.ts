@@ -13,7 +13,7 @@
  */
 
 import { and, assign, enqueueActions, initialTransition, not, setup, transition } from 'xstate';
-import type { Emitted, FactOf } from '../../../protocol/cluster/event.ts';
+import type { Emitted, FactOf } from '../../../protocol/district/events/event.ts';
 import type { ModeReason, ModeReport } from '../../../protocol/district/status/control-mode.ts';
 import { INITIAL_REPORT } from '../../../protocol/district/status/control-mode.ts';
 import type { Conditions } from './mode-conditions.ts';

@@ -1,8 +1,8 @@
 /** The input, context and events of the `phases` machine, and the controller state that follows. */
 import { isLit, type Lamps } from '../../../protocol/cabinet/lamp.ts';
-import type { FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import type { Timing } from '../../../protocol/cluster/timing.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { FactOf, InboundMessageOf } from '../../../protocol/district/events/event.ts';
 import type { Order } from '../../../protocol/district/log/operator-orders.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import { followsPlan, greenGroupsOf } from '../../../protocol/district/queries.ts';

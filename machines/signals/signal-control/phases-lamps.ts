@@ -1,6 +1,6 @@
 /** Sends the greens of the `phases` machine to the lamp driver, as one sequence within its horizon. */
-import type { Emitted } from '../../../protocol/cluster/event.ts';
-import type { ShowLampsRequest } from '../../../protocol/cluster/requests.ts';
+import type { Emitted } from '../../../protocol/district/events/event.ts';
+import type { ShowLampsRequest } from '../../../protocol/district/events/requests.ts';
 import { planBridge } from '../fallback/fallback-bridge.ts';
 import { fitSequence } from '../intersection-model/sequence-horizon.ts';
 import type { Green } from '../intersection-model/stage-sequence.ts';

@@ -1,6 +1,6 @@
 /** Keeps the control mode in the context of the `phases` machine up to date, and reports changes. */
 
-import type { Emitted } from '../../../protocol/cluster/event.ts';
+import type { Emitted } from '../../../protocol/district/events/event.ts';
 import { INITIAL_REPORT } from '../../../protocol/district/status/control-mode.ts';
 import { isSameReport, type ModeDecision, selectMode } from './mode.ts';
 import { areSameConditions, assessConditions } from './mode-conditions.ts';

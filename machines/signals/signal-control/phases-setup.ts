@@ -2,7 +2,7 @@
 
 import { and, assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import { isGreen, isLit } from '../../../protocol/cabinet/lamp.ts';
-import type { Emitted } from '../../../protocol/cluster/event.ts';
+import type { Emitted } from '../../../protocol/district/events/event.ts';
 import { orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
 import { greenGroupsOf, isShared } from '../../../protocol/district/queries.ts';
 import { findSequenceWarnings } from '../../../protocol/district/sequence-limit.ts';

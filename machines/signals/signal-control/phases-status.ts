@@ -1,5 +1,5 @@
 /** Builds the status messages with which the `phases` machine informs subscribed operators. */
-import type { Emitted } from '../../../protocol/cluster/event.ts';
+import type { Emitted } from '../../../protocol/district/events/event.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
 import { type StatusMessage, statusMessages } from '../../district/operator/status-subscribers.ts';
 import type { Green } from '../intersection-model/stage-sequence.ts';

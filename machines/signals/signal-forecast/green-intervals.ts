@@ -3,7 +3,7 @@
  * that was sent to the lamp driver.
  */
 import { isGreen } from '../../../protocol/cabinet/lamp.ts';
-import type { ShowLampsRequest } from '../../../protocol/cluster/requests.ts';
+import type { ShowLampsRequest } from '../../../protocol/district/events/requests.ts';
 import type { GreenTime } from '../intersection-model/green-times.ts';
 import type { Green } from '../intersection-model/stage-sequence.ts';
 

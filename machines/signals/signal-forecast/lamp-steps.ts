@@ -1,8 +1,8 @@
 /** Lists the successive lamp states of each signal group, as receivers of SPaT distinguish them. */
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
 import type { ForecastState } from '../../../protocol/cabinet/state-forecast.ts';
-import type { ShowLampsRequest } from '../../../protocol/cluster/requests.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { ShowLampsRequest } from '../../../protocol/district/events/requests.ts';
 import { mapGreenTimes } from '../intersection-model/green-times.ts';
 import type { Green } from '../intersection-model/stage-sequence.ts';
 import { buildTimelines } from '../intersection-model/timelines.ts';

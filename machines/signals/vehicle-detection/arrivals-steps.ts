@@ -2,8 +2,9 @@
  * The steps that `arrivals.ts` takes after each observation. Each reads the context as it was before
  * the sensor frame.
  */
-import type { Emitted } from '../../../protocol/cluster/event.ts';
+
 import { ALL } from '../../../protocol/cluster/requests.ts';
+import type { Emitted } from '../../../protocol/district/events/event.ts';
 import type { Context } from './arrivals-context.ts';
 import { updateDetectorTrust } from './calls/detector-trust.ts';
 import { findNewPedestrianCalls } from './calls/pedestrian-demand.ts';

@@ -26,7 +26,7 @@
  * `observation.ts` interprets each sensor update, and `arrivals-steps.ts` acts on the result.
  */
 import { assertEvent, assign, enqueueActions, setup } from 'xstate';
-import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
+import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/district/events/event.ts';
 import type { ArrivalsInput, Context } from './arrivals-context.ts';
 import { callOf, runSteps } from './arrivals-steps.ts';
 import { forgetDetections, initialDetectorTrust } from './calls/detector-trust.ts';

@@ -2,8 +2,9 @@
  * Turns one sensor frame into what has been detected: it sets failed sensors aside, corrects the
  * remaining readings, and updates the vehicles of each lane.
  */
-import type { FactOf } from '../../../protocol/cluster/event.ts';
+
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { FactOf } from '../../../protocol/district/events/event.ts';
 import type { Context } from './arrivals-context.ts';
 import { lacksVehicleSensors } from './calls/recall.ts';
 import { updateGreenUtilisation } from './lanes/green-utilisation.ts';

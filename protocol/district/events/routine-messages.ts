@@ -1,5 +1,5 @@
 /** The messages that a healthy district repeats. They outnumber all others, so views hide them. */
-import type { MessageType } from '../../cluster/messages.ts';
+import type { MessageType } from './messages.ts';
 
 export const ROUTINE_MESSAGES: readonly string[] = [
   // Failure detection, discovery, clock synchronisation and read leases.

@@ -1,7 +1,7 @@
 /** The messages about traffic: calls, demand, arrivals and the control status. */
 
 import { omitsHistory } from '../../cluster/consensus-messages.ts';
-import { entityId, flowFields, milliseconds, text } from '../../cluster/event-fields.ts';
+import { milliseconds, text } from '../../cluster/event-fields.ts';
 import { nameSchema } from '../../cluster/log-commands.ts';
 import {
   type MessageDefinition,
@@ -10,8 +10,9 @@ import {
   required,
 } from '../../cluster/message-definition.ts';
 import { count, Type } from '../../schema.ts';
-import { GROUPS_MAX } from '../district.ts';
+import { entityId, GROUPS_MAX } from '../district.ts';
 import { CALLS_MAX, callKindSchema } from '../log/calls.ts';
+import { flowFields } from './event-fields.ts';
 
 /** Maximum duration of an operator's subscription to lamp status, in milliseconds. */
 export const SUBSCRIPTION_MS_MAX = 3_600_000;

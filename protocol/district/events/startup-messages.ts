@@ -1,6 +1,6 @@
 /** The messages by which a node that lacks the log compares its file with the district. */
 
-import { digest, entityId } from '../../cluster/event-fields.ts';
+import { digest } from '../../cluster/event-fields.ts';
 import { nameSchema } from '../../cluster/log-commands.ts';
 import {
   district,
@@ -11,6 +11,7 @@ import {
   required,
 } from '../../cluster/message-definition.ts';
 import { Type } from '../../schema.ts';
+import { entityId } from '../district.ts';
 import { commandRecordSchema } from '../log/log-commands.ts';
 import { ORDERS_MAX, orderSchema } from '../log/operator-orders.ts';
 

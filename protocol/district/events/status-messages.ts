@@ -3,7 +3,7 @@
 import { ALARMS_MAX, alarmSchema, ENDED_ALARMS_MAX, endedAlarmSchema } from '../../alarms.ts';
 import { lampSchema } from '../../cabinet/lamp.ts';
 import { CHUNK_CHARS_MAX, SNAPSHOT_CHARS_MAX } from '../../cluster/consensus-messages.ts';
-import { entityId, milliseconds } from '../../cluster/event-fields.ts';
+import { milliseconds } from '../../cluster/event-fields.ts';
 import { nameSchema } from '../../cluster/log-commands.ts';
 import {
   district,
@@ -15,7 +15,7 @@ import {
 import { timeBaseStatusSchema } from '../../cluster/time-base.ts';
 import { quorumStatusSchema } from '../../quorum-status.ts';
 import { count, recordOf, Type } from '../../schema.ts';
-import { GROUPS_MAX } from '../district.ts';
+import { entityId, GROUPS_MAX } from '../district.ts';
 import { CALLS_MAX, callStatusSchema } from '../log/calls.ts';
 import { descriptionStatusSchema } from '../log/intersection-change.ts';
 import { ORDERS_MAX, orderSchema } from '../log/operator-orders.ts';

@@ -2,7 +2,7 @@
  * Records when the detectors of one intersection last detected a vehicle, for the checker of the
  * waiting limit. It reads the detectors' own reports, and not the node's opinion of them.
  */
-import type { Emitted } from '../../cluster/event.ts';
+import type { Emitted } from '../events/event.ts';
 import { SILENT_DETECTOR_S } from '../signal-rules.ts';
 import { type DetectionState, type ListedDetector, readDetector } from './activity-lines.ts';
 

@@ -5,10 +5,10 @@
 
 import { type AlarmChange, alarmFields } from '../../alarms.ts';
 import { lampSchema } from '../../cabinet/lamp.ts';
-import type { Fact } from '../../cluster/event.ts';
-import { facts } from '../../cluster/local-events.ts';
 import { type VoteRefusalCode, voteRefusalCodeSchema } from '../../cluster/reason-codes.ts';
 import { recordOf, type Static, Type } from '../../schema.ts';
+import type { Fact } from '../events/event.ts';
+import { facts, UNJOURNALED_FACTS } from '../events/local-events.ts';
 import { type Plan, planSchema } from '../plan.ts';
 import { type ModeReport, modeReportSchema } from '../status/control-mode.ts';
 import { type ActivityRecord, activityFields } from './activity-lines.ts';
@@ -19,54 +19,6 @@ import {
   type TrafficRecord,
   trafficFields,
 } from './traffic-lines.ts';
-
-/** Returns the id of a message, which is unique among all messages of its sender. */
-export const messageId = (incarnation: number, counter: number): string =>
-  `${incarnation}.${counter}`;
-
-/**
- * Local events that are not written to the journal as generic `fact` lines, because they have a
- * dedicated line kind or are of no use to readers.
- */
-export const UNJOURNALED_FACTS: ReadonlySet<string> = new Set([
-  'wire.said',
-  'wire.repeated',
-  'wire.refused',
-  'wire.unproven',
-  'storage.written',
-  'clock.due',
-  'clock.sampleRequested',
-  'clock.sampled',
-  'timebase.changed',
-  'timetable.selected',
-  'description.checked',
-  'description.compared',
-  'node.fileChanged',
-  'startup.held',
-  'replica.behind',
-  'verifier.changed',
-  'startup.changed',
-  'node.lossAccepted',
-  'wire.keyRejected',
-  'lamps.compared',
-  'reload.requested',
-  'lamps.scheduleRequested',
-  'lamps.scheduleReported',
-  'fallback.requested',
-  'fallback.checked',
-  'orders.checked',
-  'orders.doubted',
-  'calls.started',
-  'calls.dropped',
-  'membership.sighted',
-  'lamps.shown',
-  'sensors.read',
-  'arrivals.expected',
-  'phases.assessed',
-  'phases.terminated',
-  'mode.changed',
-  'replica.appended',
-]);
 
 const common = {
   t: Type.Number({

@@ -11,8 +11,8 @@
 
 import { isFlashingOrDark } from '../../cabinet/lamp-history.ts';
 import type { LampObservation, SafetyViolation } from '../../cabinet/lamp-safety-checker.ts';
-import type { Emitted } from '../../cluster/event.ts';
 import type { Intersection } from '../district.ts';
+import type { Emitted } from '../events/event.ts';
 import type { ActivityRecord } from './activity-lines.ts';
 import { DetectorHistory } from './detector-history.ts';
 

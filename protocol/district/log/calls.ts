@@ -1,9 +1,9 @@
 /** The preemption and transit priority calls that nodes report to operators (`node.alarms`). */
 
-import { entityId } from '../../cluster/event-fields.ts';
 import { nameSchema } from '../../cluster/log-commands.ts';
 import { type Static, Type } from '../../schema.ts';
 import { formatTimeSpan } from '../../time-span.ts';
+import { entityId } from '../district.ts';
 import { decodeCommand } from './decoded-command.ts';
 import { type Command, PREEMPTIONS_MAX, type State } from './log-commands.ts';
 

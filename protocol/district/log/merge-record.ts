@@ -8,7 +8,8 @@
 import { HISTORY_MAX, historyEntrySchema } from '../../cluster/audit.ts';
 import { idSchema } from '../../cluster/id.ts';
 import { CLUSTERS_MAX, directionSchema, mergeFields } from '../../cluster/log-commands.ts';
-import { count, type Static, Type } from '../../schema.ts';
+import { stateTransferVersionSchema } from '../../cluster/merge-messages.ts';
+import { type Static, Type } from '../../schema.ts';
 import { GROUPS_MAX, intersectionSchema } from '../district.ts';
 
 /** The subject of the alarm `mergeConflict`, which `greenwave acknowledge` takes. */
@@ -17,22 +18,6 @@ export const MERGE_SUBJECT = 'merge';
 const name = Type.String({ minLength: 1, maxLength: 64, pattern: '^(?!__proto__$)' });
 const { group } = directionSchema.properties;
 const stateDigestSchema = Type.String({ pattern: '^[0-9a-f]{16}$' });
-
-/**
- * Identifies a state transfer by its content, and by the last entry of the log that it was taken
- * from.
- */
-export const stateTransferVersionSchema = Type.Object({
-  digest: stateDigestSchema,
-  term: count,
-  index: count,
-  lacksFiles: Type.Optional(
-    Type.Boolean({
-      description: 'True for a node that waits for its district, and offers no file.',
-    }),
-  ),
-});
-export type StateTransferVersion = Static<typeof stateTransferVersionSchema>;
 
 const receiptSchema = Type.Object(
   {

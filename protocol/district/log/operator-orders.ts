@@ -8,11 +8,12 @@
  */
 
 import { auditFields } from '../../cluster/audit.ts';
+import { ORDERS_IN_FORCE_MAX } from '../../cluster/consensus-messages.ts';
 import { idSchema } from '../../cluster/id.ts';
 import { type Static, Type } from '../../schema.ts';
 
 /** Maximum number of operator overrides per intersection. Further overrides are rejected. */
-export const ORDERS_MAX = 300;
+export const ORDERS_MAX = ORDERS_IN_FORCE_MAX;
 /**
  * Maximum number of overrides that one override can suspend. Each repetition of a timed override
  * counts as one. Beyond the limit, the oldest ones and the newest are kept, so that a crew's

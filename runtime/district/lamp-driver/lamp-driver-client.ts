@@ -13,7 +13,7 @@ import type {
 } from '../../../protocol/cabinet/lamp-driver-lines.ts';
 import { parseRefusalCode } from '../../../protocol/cabinet/latch-refusal.ts';
 import { isNewerSequence, type LastSequence } from '../../../protocol/cluster/incarnation.ts';
-import type { ShowLampsRequest } from '../../../protocol/cluster/requests.ts';
+import type { ShowLampsRequest } from '../../../protocol/district/events/requests.ts';
 
 /**
  * Safety margin added to the measured error bound between the node's clock and the lamp driver's

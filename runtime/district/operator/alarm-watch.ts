@@ -5,7 +5,7 @@
  */
 
 import type { AlarmChange } from '../../../protocol/alarms.ts';
-import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
+import type { InboundMessageOf } from '../../../protocol/district/events/event.ts';
 import { listAlarmChanges } from '../../../protocol/district/status/alarm-reports.ts';
 
 /** A change of an alarm. `atMs` is its Unix time according to the node's clock. */

@@ -5,7 +5,7 @@
  * blocks the rest. They show only that the link is not dead.
  */
 import { realClock } from '../../../actors/bus/clock.ts';
-import type { BusEvent } from '../../../protocol/cluster/event.ts';
+import type { BusEvent } from '../../../protocol/district/events/event.ts';
 
 /** Maximum number of messages that count, because any host could make up senders. */
 const MESSAGES_MAX = 10_000;

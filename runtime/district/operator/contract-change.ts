@@ -4,7 +4,6 @@
  * switched.
  */
 
-import type { BusEvent } from '../../../protocol/cluster/event.ts';
 import { type Contract, contractDigest, type Timing } from '../../../protocol/cluster/timing.ts';
 import {
   checkTimingChange,
@@ -12,6 +11,7 @@ import {
   listTimingChanges,
 } from '../../../protocol/cluster/timing-change.ts';
 import { digestOf } from '../../../protocol/digest.ts';
+import type { BusEvent } from '../../../protocol/district/events/event.ts';
 import type { State } from '../../../protocol/district/log/log-commands.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../files/operator-error.ts';

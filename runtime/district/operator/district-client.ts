@@ -6,7 +6,7 @@
  */
 
 import { type Audit, MAIN_KEY_NAME, readAudit } from '../../../protocol/cluster/audit.ts';
-import type { Emitted, InboundMessageOf } from '../../../protocol/cluster/event.ts';
+import type { Emitted, InboundMessageOf } from '../../../protocol/district/events/event.ts';
 import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import type { Keyring } from '../../keys/authentication/keyring.ts';
 import type { KeyOptions } from '../../keys/keyring.ts';

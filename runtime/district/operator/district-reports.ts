@@ -1,7 +1,11 @@
 /** Collects the latest news of each node, from which a command judges its effect and its obstacles. */
 
 import { realClock } from '../../../actors/bus/clock.ts';
-import type { BusEvent, FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
+import type {
+  BusEvent,
+  FactOf,
+  InboundMessageOf,
+} from '../../../protocol/district/events/event.ts';
 import { type State, stateSchema } from '../../../protocol/district/log/log-commands.ts';
 import { parseValidJson } from '../../../protocol/json.ts';
 import { schemaCheck } from '../../../protocol/schema-check.ts';

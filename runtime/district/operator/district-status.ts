@@ -10,9 +10,9 @@ import {
 } from '../../../machines/cluster/membership/phi-accrual.ts';
 import { isLampOrder } from '../../../machines/district/commands/overrides.ts';
 import { hasFallbackCycle } from '../../../protocol/cabinet/fallback-notice.ts';
-import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import type { TimeBaseStatus } from '../../../protocol/cluster/time-base.ts';
 import { lan } from '../../../protocol/cluster/timing.ts';
+import type { InboundMessageOf } from '../../../protocol/district/events/event.ts';
 import {
   collectStatusValues,
   type StatusValues,

@@ -14,17 +14,17 @@ import {
   explanationOf,
   isSameCause,
 } from '../../../protocol/alarms.ts';
-import type { Emitted, InboundMessage } from '../../../protocol/cluster/event.ts';
+import { messageId } from '../../../protocol/cluster/codec.ts';
 import { withoutState } from '../../../protocol/cluster/event.ts';
-import { facts } from '../../../protocol/cluster/local-events.ts';
 import type { Topology } from '../../../protocol/cluster/membership-messages.ts';
-import { messages } from '../../../protocol/cluster/messages.ts';
+import type { Emitted, InboundMessage } from '../../../protocol/district/events/event.ts';
+import { facts, UNJOURNALED_FACTS } from '../../../protocol/district/events/local-events.ts';
+import { messages } from '../../../protocol/district/events/messages.ts';
 import { isCycling } from '../../../protocol/district/journal/activity-lines.ts';
 import type {
   JournalLine,
   ObservedNodeStatus,
 } from '../../../protocol/district/journal/journal.ts';
-import { messageId, UNJOURNALED_FACTS } from '../../../protocol/district/journal/journal.ts';
 
 /**
  * Number of heartbeat intervals from which the failure detector's suspicion level (φ) is computed.

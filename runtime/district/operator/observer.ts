@@ -16,10 +16,10 @@ import { messageAs } from '../../../actors/wire/replay-check.ts';
 import { termAt } from '../../../machines/cluster/consensus/log.ts';
 import { type Replica, tentativeState } from '../../../machines/cluster/consensus/replica-state.ts';
 import { applyEventToState } from '../../../machines/district/replicated-state/apply-command.ts';
-import { decode } from '../../../protocol/cluster/codec.ts';
-import type { BusEvent } from '../../../protocol/cluster/event.ts';
 import { findAcknowledgeViolation } from '../../../protocol/cluster/operator-limits.ts';
 import type { Contract } from '../../../protocol/cluster/timing.ts';
+import { decode } from '../../../protocol/district/events/codec.ts';
+import type { BusEvent } from '../../../protocol/district/events/event.ts';
 import {
   findLimitViolation,
   isOperatorCommand,

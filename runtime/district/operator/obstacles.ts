@@ -11,9 +11,9 @@ import {
 } from '../../../protocol/cabinet/fallback-notice.ts';
 import type { LampsStatus } from '../../../protocol/cabinet/lamp-driver-lines.ts';
 import { formatAuthor } from '../../../protocol/cluster/audit.ts';
-import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import { alarmAdvice } from '../../../protocol/district/alarms/alarm-advice.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { InboundMessageOf } from '../../../protocol/district/events/event.ts';
 import { type Order, orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
 import { formatOverride } from '../../../protocol/district/log/order-text.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';

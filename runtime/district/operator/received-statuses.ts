@@ -1,7 +1,7 @@
 /** Stores the latest status messages received from each node, for `greenwave status`. */
 
-import type { InboundMessage, InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import { isOutdatedNode } from '../../../protocol/cluster/required-features.ts';
+import type { InboundMessage, InboundMessageOf } from '../../../protocol/district/events/event.ts';
 import { Arrivals } from './arrivals.ts';
 
 /**

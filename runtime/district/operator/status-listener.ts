@@ -8,8 +8,8 @@ import { FreshnessChallenge } from '../../../actors/wire/freshness-challenge.ts'
 import { Introducer } from '../../../actors/wire/introducer.ts';
 import { buildRecipientFilter } from '../../../actors/wire/recipients.ts';
 import { ReplayCheck } from '../../../actors/wire/replay-check.ts';
-import { decode, encode } from '../../../protocol/cluster/codec.ts';
-import type { InboundMessage, Only } from '../../../protocol/cluster/event.ts';
+import { encode } from '../../../protocol/cluster/codec.ts';
+import type { Only } from '../../../protocol/cluster/event.ts';
 import {
   AUTHENTICATION_FAULT_TEXTS,
   type AuthenticationFault,
@@ -17,8 +17,10 @@ import {
   hasUserKeyId,
   UNEXPECTED_MAC_TEXT,
 } from '../../../protocol/cluster/message-authentication.ts';
-import type { Message } from '../../../protocol/cluster/messages.ts';
 import type { Audience } from '../../../protocol/cluster/requests.ts';
+import { decode } from '../../../protocol/district/events/codec.ts';
+import type { InboundMessage } from '../../../protocol/district/events/event.ts';
+import type { Message } from '../../../protocol/district/events/messages.ts';
 import type { Handlers, Origin, Port } from '../../../transport/transport.ts';
 import type { Keyring } from '../../keys/authentication/keyring.ts';
 import { newIncarnation } from '../../store/level-store.ts';

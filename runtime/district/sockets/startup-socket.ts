@@ -15,7 +15,7 @@ import { startupSocket } from '../../../cabinet/host/address.ts';
 import { readSocketLines } from '../../../cabinet/host/lines.ts';
 import { isLampOrder } from '../../../machines/district/commands/overrides.ts';
 import { followsFileIfAlone } from '../../../machines/district/description/startup-status.ts';
-import { messages } from '../../../protocol/cluster/messages.ts';
+import { messages } from '../../../protocol/district/events/messages.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { mayHaveLostOrder } from '../../../protocol/district/status/startup-status.ts';
 import { parseValidJson } from '../../../protocol/json.ts';

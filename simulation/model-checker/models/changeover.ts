@@ -14,9 +14,9 @@ import {
 } from '../../../machines/district/description/description.ts';
 import { reloadMachine } from '../../../machines/district/description/reload.ts';
 import { apply } from '../../../machines/district/replicated-state/apply-command.ts';
-import type { BusEvent, Emitted, FactOf } from '../../../protocol/cluster/event.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { BusEvent, Emitted, FactOf } from '../../../protocol/district/events/event.ts';
 import type { State } from '../../../protocol/district/log/log-commands.ts';
 import { descriptionOf } from '../../../protocol/district/log/roster.ts';
 import type { AbstractLog } from '../abstract-log.ts';

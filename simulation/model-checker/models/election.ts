@@ -10,9 +10,9 @@ import {
   detectorMachine,
 } from '../../../machines/cluster/membership/detector.ts';
 import { CHECK_TIMER_ID } from '../../../machines/cluster/membership/monitor-assignment.ts';
-import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import { lan } from '../../../protocol/cluster/timing.ts';
+import type { Emitted } from '../../../protocol/district/events/event.ts';
 import type { Disk } from '../disk-model.ts';
 import { recover } from '../disk-model.ts';
 import type { Bounds } from '../fault-budget.ts';

@@ -16,9 +16,9 @@ import {
 } from '../../../machines/cluster/consensus/electorate.ts';
 import { createDurableVoters, type VoterPolicy } from '../../../machines/cluster/voter-policy.ts';
 import { valueAt } from '../../../machines/collections/immutable-map.ts';
-import type { BusEvent, Emitted } from '../../../protocol/cluster/event.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import { lan } from '../../../protocol/cluster/timing.ts';
+import type { BusEvent, Emitted } from '../../../protocol/district/events/event.ts';
 import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import type { Bounds } from '../fault-budget.ts';
 import type { Model, StateSpaceSize } from '../model.ts';

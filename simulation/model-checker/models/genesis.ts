@@ -15,9 +15,9 @@ import {
   compareBallots,
   isSameBallot,
 } from '../../../machines/cluster/membership/genesis-ballot.ts';
-import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Ballot } from '../../../protocol/cluster/membership-messages.ts';
 import { lan } from '../../../protocol/cluster/timing.ts';
+import type { Emitted } from '../../../protocol/district/events/event.ts';
 import { recover } from '../disk-model.ts';
 import type { Bounds } from '../fault-budget.ts';
 import type { Model, StateSpaceSize } from '../model.ts';

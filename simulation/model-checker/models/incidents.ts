@@ -4,7 +4,8 @@
  * check the protocol that moves a node.
  */
 import { assign, setup } from 'xstate';
-import type { Emitted, Stamped } from '../../../protocol/cluster/event.ts';
+import type { Stamped } from '../../../protocol/cluster/event.ts';
+import type { Emitted } from '../../../protocol/district/events/event.ts';
 import { noLog } from '../abstract-log.ts';
 import type { Model } from '../model.ts';
 import type { NodeView, Transition } from '../node-model.ts';

@@ -4,8 +4,8 @@
  * sequence sent. The modelled lamp driver accepts every sequence immediately, including sequences
  * that a real driver would reject, so the model over-approximates the real behaviour.
  */
-import type { BusEvent } from '../../../protocol/cluster/event.ts';
-import type { ShowLampsRequest } from '../../../protocol/cluster/requests.ts';
+import type { BusEvent } from '../../../protocol/district/events/event.ts';
+import type { ShowLampsRequest } from '../../../protocol/district/events/requests.ts';
 import type { Environment } from '../node-model.ts';
 
 /**

@@ -13,8 +13,8 @@ import {
   electionMachine,
 } from '../../../machines/cluster/consensus/election.ts';
 import { type Context as Lease, leaseMachine } from '../../../machines/cluster/consensus/lease.ts';
-import type { Emitted } from '../../../protocol/cluster/event.ts';
 import { lan } from '../../../protocol/cluster/timing.ts';
+import type { Emitted } from '../../../protocol/district/events/event.ts';
 import { recover } from '../disk-model.ts';
 import type { Bounds } from '../fault-budget.ts';
 import type { Model, StateSpaceSize } from '../model.ts';

@@ -8,8 +8,8 @@
 import { replicaMachine } from '../../../machines/cluster/consensus/replica.ts';
 import { replayLog } from '../../../machines/cluster/consensus/stored-log.ts';
 import { type Context as Merge, mergeMachine } from '../../../machines/district/merge/merge.ts';
-import type { BusEvent, Emitted } from '../../../protocol/cluster/event.ts';
 import { lan } from '../../../protocol/cluster/timing.ts';
+import type { BusEvent, Emitted } from '../../../protocol/district/events/event.ts';
 import type { State } from '../../../protocol/district/log/log-commands.ts';
 import { recover } from '../disk-model.ts';
 import type { Model } from '../model.ts';

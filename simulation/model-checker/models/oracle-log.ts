@@ -15,7 +15,7 @@ import {
   validateCommand,
 } from '../../../machines/district/replicated-state/apply-command.ts';
 import { canonicalText } from '../../../protocol/canonical-text.ts';
-import type { BusEvent, Emitted, FactOf } from '../../../protocol/cluster/event.ts';
+import type { BusEvent, Emitted, FactOf } from '../../../protocol/district/events/event.ts';
 import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import type { AbstractLog, LogOffer, LogOutcome } from '../abstract-log.ts';
 import type { NodeView } from '../node-model.ts';

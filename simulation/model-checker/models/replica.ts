@@ -7,7 +7,7 @@ import { electionMachine } from '../../../machines/cluster/consensus/election.ts
 import { replicaMachine } from '../../../machines/cluster/consensus/replica.ts';
 import { detectorMachine } from '../../../machines/cluster/membership/detector.ts';
 import { canonicalText } from '../../../protocol/canonical-text.ts';
-import type { Emitted } from '../../../protocol/cluster/event.ts';
+import type { Emitted } from '../../../protocol/district/events/event.ts';
 import { NODE_FEATURES } from '../../../protocol/district/log/features.ts';
 import type { Entry } from '../../../protocol/district/log/log-commands.ts';
 import { recover } from '../disk-model.ts';

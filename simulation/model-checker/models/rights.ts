@@ -18,9 +18,9 @@ import {
   type Context as Leaseholder,
 } from '../../../machines/signals/shared-intersection/holder.ts';
 import { scheduleMachine } from '../../../machines/signals/shared-intersection/schedule.ts';
-import type { Emitted } from '../../../protocol/cluster/event.ts';
 import { lan } from '../../../protocol/cluster/timing.ts';
 import type { Group, Intersection } from '../../../protocol/district/district.ts';
+import type { Emitted } from '../../../protocol/district/events/event.ts';
 import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import type { Order } from '../../../protocol/district/log/operator-orders.ts';
 import type { Bounds } from '../fault-budget.ts';

@@ -12,7 +12,11 @@ import {
 import type { Context } from '../../../machines/district/description/startup-state.ts';
 import type { StoreStatus } from '../../../machines/district/description/startup-status.ts';
 import { canonicalText } from '../../../protocol/canonical-text.ts';
-import type { BusEvent, Emitted, InboundMessageOf } from '../../../protocol/cluster/event.ts';
+import type {
+  BusEvent,
+  Emitted,
+  InboundMessageOf,
+} from '../../../protocol/district/events/event.ts';
 import type { Snapshot } from '../../../protocol/district/log/stored-log.ts';
 import { noLog } from '../abstract-log.ts';
 import type { Model } from '../model.ts';

@@ -12,12 +12,12 @@ import {
   electorateMachine,
 } from '../../../machines/cluster/consensus/electorate.ts';
 import { valueAt } from '../../../machines/collections/immutable-map.ts';
-import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import { isRetired, isSameVoter, VOLATILE_STORE } from '../../../protocol/cluster/roster.ts';
 import { lan } from '../../../protocol/cluster/timing.ts';
 import { canonicalJson, digestOf } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { Emitted } from '../../../protocol/district/events/event.ts';
 import { decodeCommand } from '../../../protocol/district/log/decoded-command.ts';
 import { NODE_FEATURES } from '../../../protocol/district/log/features.ts';
 import type { Command, State } from '../../../protocol/district/log/log-commands.ts';

@@ -24,8 +24,8 @@ import {
   isUnusedStore,
 } from '../../../machines/district/description/startup-status.ts';
 import { type Context as Orders, ordersMachine } from '../../../machines/district/orders/orders.ts';
-import type { BusEvent, Emitted } from '../../../protocol/cluster/event.ts';
 import { digestOf } from '../../../protocol/digest.ts';
+import type { BusEvent, Emitted } from '../../../protocol/district/events/event.ts';
 import type { Order } from '../../../protocol/district/log/operator-orders.ts';
 import type { Snapshot } from '../../../protocol/district/log/stored-log.ts';
 import { mayHaveLostOrder } from '../../../protocol/district/status/startup-status.ts';

@@ -10,7 +10,7 @@
  * The bug is prevented if the second leader first commits an entry of its own term on three of the
  * four voters.
  */
-import type { Emitted } from '../../../protocol/cluster/event.ts';
+import type { Emitted } from '../../../protocol/district/events/event.ts';
 import type { Bounds } from '../fault-budget.ts';
 import type { InitStep, Model, StateSpaceSize } from '../model.ts';
 import type { NodeView, Transition } from '../node-model.ts';

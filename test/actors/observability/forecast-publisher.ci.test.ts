@@ -1,7 +1,7 @@
 /** Tests that nodes send signal forecasts only to observers that request them. */
 import { describe, expect, test } from 'vitest';
 import { isGreen, type Lamps } from '../../../protocol/cabinet/lamp.ts';
-import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
+import type { InboundMessageOf } from '../../../protocol/district/events/event.ts';
 import type { ExpectedChange } from '../../../protocol/district/status/signal-forecast.ts';
 import { createSimulation } from '../../../simulation/district/simulation.ts';
 import { TestDistrict } from '../test-district.ts';

@@ -7,13 +7,9 @@ import { expect, test } from 'vitest';
 import { Trace } from '../../../actors/bus/causality.ts';
 import { createJournal } from '../../../actors/district/observability/journal.ts';
 import type { Pairs } from '../../../machines/collections/immutable-map.ts';
-import type { Fact } from '../../../protocol/cluster/event.ts';
-import { facts } from '../../../protocol/cluster/local-events.ts';
-import {
-  type JournalLine,
-  journalSchema,
-  UNJOURNALED_FACTS,
-} from '../../../protocol/district/journal/journal.ts';
+import type { Fact } from '../../../protocol/district/events/event.ts';
+import { facts, UNJOURNALED_FACTS } from '../../../protocol/district/events/local-events.ts';
+import { type JournalLine, journalSchema } from '../../../protocol/district/journal/journal.ts';
 import { TestDistrict } from '../test-district.ts';
 
 const line = Compile(journalSchema);

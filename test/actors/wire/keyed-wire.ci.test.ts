@@ -2,8 +2,8 @@
 import { describe, expect, test } from 'vitest';
 import { encode, type Sender } from '../../../protocol/cluster/codec.ts';
 import type { MessageAuthenticator } from '../../../protocol/cluster/message-authentication.ts';
-import type { Message } from '../../../protocol/cluster/messages.ts';
 import { ALL } from '../../../protocol/cluster/requests.ts';
+import type { Message } from '../../../protocol/district/events/messages.ts';
 import { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
 import { keyring, keySet, withOperator } from '../../transport/keys.ts';
 import { announce, beat, createWireInCluster, injectMessage, sender } from './wire-fixture.ts';

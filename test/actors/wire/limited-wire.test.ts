@@ -3,9 +3,9 @@
  */
 import { expect, test } from 'vitest';
 import { encode } from '../../../protocol/cluster/codec.ts';
-import type { Message } from '../../../protocol/cluster/messages.ts';
 import type { OperatorLimits } from '../../../protocol/cluster/operator-limits.ts';
 import { ALL } from '../../../protocol/cluster/requests.ts';
+import type { Message } from '../../../protocol/district/events/messages.ts';
 import { buildAcknowledgementRecord } from '../../../protocol/district/log/preempt-clear.ts';
 import { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
 import { newKeyPair } from '../../../runtime/keys/holders/key-pair.ts';

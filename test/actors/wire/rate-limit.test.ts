@@ -8,7 +8,7 @@ import { RateLimit } from '../../../actors/wire/rate-limit.ts';
 import { RejectionLog } from '../../../actors/wire/rejection-log.ts';
 import { SeenMacs } from '../../../actors/wire/seen-macs.ts';
 import { encode } from '../../../protocol/cluster/codec.ts';
-import type { Message } from '../../../protocol/cluster/messages.ts';
+import type { Message } from '../../../protocol/district/events/messages.ts';
 import { keyring } from '../../transport/keys.ts';
 import { announce, beat, createWireInCluster, injectMessage, sender } from './wire-fixture.ts';
 

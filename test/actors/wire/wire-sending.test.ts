@@ -3,8 +3,8 @@
  * it drops.
  */
 import { describe, expect, test } from 'vitest';
-import type { Message } from '../../../protocol/cluster/messages.ts';
 import { ALL } from '../../../protocol/cluster/requests.ts';
+import type { Message } from '../../../protocol/district/events/messages.ts';
 
 import { announce, beat, createWireInCluster } from './wire-fixture.ts';
 

@@ -2,9 +2,10 @@
 import { describe, expect, test } from 'vitest';
 import { createActor } from 'xstate';
 import { wireActor } from '../../../actors/wire/wire.ts';
-import { decode, encode } from '../../../protocol/cluster/codec.ts';
-import type { Emitted, InboundMessage } from '../../../protocol/cluster/event.ts';
+import { encode } from '../../../protocol/cluster/codec.ts';
 import { ALL } from '../../../protocol/cluster/requests.ts';
+import { decode } from '../../../protocol/district/events/codec.ts';
+import type { Emitted, InboundMessage } from '../../../protocol/district/events/event.ts';
 import { VirtualClock } from '../../../simulation/district/virtual-clock.ts';
 import { DATAGRAM_BYTES_MAX, type Port } from '../../../transport/transport.ts';
 import { settle } from '../test-district.ts';

@@ -11,7 +11,7 @@ import {
 } from '../../../cli/output/journal-text.ts';
 import { createJournalPrinter } from '../../../cli/output/node-printer.ts';
 import { createQuietFilter } from '../../../cli/output/quiet-filter.ts';
-import type { Fact } from '../../../protocol/cluster/event.ts';
+import type { Fact } from '../../../protocol/district/events/event.ts';
 import type { Command } from '../../../protocol/district/log/log-commands.ts';
 
 const instant = Date.parse('2026-10-25T00:30:59.007Z');

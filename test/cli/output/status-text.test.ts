@@ -2,7 +2,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import { expect, test } from 'vitest';
 import { formatStatusLines, formatStatusSummary } from '../../../cli/output/status-text.ts';
-import type { InboundMessage } from '../../../protocol/cluster/event.ts';
+import type { InboundMessage } from '../../../protocol/district/events/event.ts';
 import { computeStatus } from '../../../runtime/district/operator/district-status.ts';
 import { findObstacles, type Report } from '../../../runtime/district/operator/obstacles.ts';
 import { ReceivedStatuses } from '../../../runtime/district/operator/received-statuses.ts';

@@ -4,7 +4,7 @@
  */
 import { expect, test } from 'vitest';
 import { EventBuffer } from '../../../gateways/city/event-buffer.ts';
-import type { BusEvent } from '../../../protocol/cluster/event.ts';
+import type { BusEvent } from '../../../protocol/district/events/event.ts';
 
 const header = { group: 'g', incarnation: 1, bytes: 100 };
 const phaseReport = (from: string, stage: string, at: number): BusEvent => ({

@@ -1,9 +1,10 @@
 /** Tests that the signal timing rules of a city file reach the nodes of its districts unchanged. */
 import { expect, test } from 'vitest';
 import { splitCity } from '../../../gateways/city/split/split-city.ts';
-import { decode, encode } from '../../../protocol/cluster/codec.ts';
-import type { Message } from '../../../protocol/cluster/messages.ts';
+import { encode } from '../../../protocol/cluster/codec.ts';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
+import { decode } from '../../../protocol/district/events/codec.ts';
+import type { Message } from '../../../protocol/district/events/messages.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import { junction } from '../../protocol/district/junction.ts';
 

@@ -1,7 +1,7 @@
 /** Tests that random messages survive a round trip, and that no bytes make the decoder throw. */
 import { describe, expect, test } from 'vitest';
 import { encode } from '../../../protocol/cluster/codec.ts';
-import type { MessageType } from '../../../protocol/cluster/messages.ts';
+import type { MessageType } from '../../../protocol/district/events/messages.ts';
 import { seeded } from '../../transport/seeded-random.ts';
 import { mutated } from '../fuzz-values.ts';
 import {

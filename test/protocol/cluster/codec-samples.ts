@@ -1,7 +1,12 @@
 /** Sample messages for the codec's tests. */
 import { expect } from 'vitest';
-import { decode, encode } from '../../../protocol/cluster/codec.ts';
-import { type Message, type MessageType, messages } from '../../../protocol/cluster/messages.ts';
+import { encode } from '../../../protocol/cluster/codec.ts';
+import { decode } from '../../../protocol/district/events/codec.ts';
+import {
+  type Message,
+  type MessageType,
+  messages,
+} from '../../../protocol/district/events/messages.ts';
 import { seeded } from '../../transport/seeded-random.ts';
 import { example, type Random } from '../fuzz-values.ts';
 

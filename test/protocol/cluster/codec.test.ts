@@ -3,7 +3,8 @@
  * survives an encoding round trip.
  */
 import { describe, expect, test } from 'vitest';
-import { decode, hasOpenScope, PROTOCOL_VERSION } from '../../../protocol/cluster/codec.ts';
+import { PROTOCOL_VERSION } from '../../../protocol/cluster/codec.ts';
+import { decode, hasOpenScope } from '../../../protocol/district/events/codec.ts';
 import { FRAME_BYTES_MAX } from '../../../transport/transport.ts';
 import { checkDecode, checkRoundTrip, envelope, types, utf8 } from './codec-samples.ts';
 

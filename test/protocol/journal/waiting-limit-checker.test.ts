@@ -1,8 +1,8 @@
 /** Tests that an exceeded waiting limit is reported, unless something has suspended the limit. */
 import { expect, test } from 'vitest';
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
-import type { Fact } from '../../../protocol/cluster/event.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { Fact } from '../../../protocol/district/events/event.ts';
 import { createWaitingLimitChecker } from '../../../protocol/district/journal/waiting-limit-checker.ts';
 import { junction } from '../district/junction.ts';
 

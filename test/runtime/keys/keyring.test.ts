@@ -3,7 +3,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import { encode } from '../../../protocol/cluster/codec.ts';
-import type { Message } from '../../../protocol/cluster/messages.ts';
+import type { Message } from '../../../protocol/district/events/messages.ts';
 import { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
 import { keyring, keySet, withOperator } from '../../transport/keys.ts';
 import { bytesOf } from '../../transport/recording-handlers.ts';

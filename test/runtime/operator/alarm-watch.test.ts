@@ -1,6 +1,6 @@
 /** Tests that an observer learns of the beginning and the end of every alarm. */
 import { expect, test } from 'vitest';
-import type { BusEvent } from '../../../protocol/cluster/event.ts';
+import type { BusEvent } from '../../../protocol/district/events/event.ts';
 import {
   AlarmWatch,
   type TimedAlarmChange,

@@ -1,7 +1,7 @@
 /** On a narrow link, a command draws no conclusion from a report that is still on its way. */
 
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import type { BusEvent } from '../../../protocol/cluster/event.ts';
+import type { BusEvent } from '../../../protocol/district/events/event.ts';
 import type { Command } from '../../../protocol/district/log/log-commands.ts';
 import { formatObstacle } from '../../../protocol/district/status/obstacle.ts';
 import { acknowledgeAlarms } from '../../../runtime/district/operator/alarm-acknowledgement.ts';

@@ -1,7 +1,7 @@
 /** `greenwave status` ends early only if it knows the whole district. */
 import { expect, test } from 'vitest';
 import { computeChecksum, entryOf } from '../../../machines/cluster/membership/monitor-ring.ts';
-import type { InboundMessage } from '../../../protocol/cluster/event.ts';
+import type { InboundMessage } from '../../../protocol/district/events/event.ts';
 import { ReceivedStatuses } from '../../../runtime/district/operator/received-statuses.ts';
 import { isSurveyComplete } from '../../../runtime/district/operator/survey-completion.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';

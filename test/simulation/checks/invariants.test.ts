@@ -5,8 +5,8 @@
 import { expect, test } from 'vitest';
 import type { Replica } from '../../../machines/cluster/consensus/replica-state.ts';
 import { initialState } from '../../../machines/district/replicated-state/apply-command.ts';
-import type { Emitted } from '../../../protocol/cluster/event.ts';
 import { lan } from '../../../protocol/cluster/timing.ts';
+import type { Emitted } from '../../../protocol/district/events/event.ts';
 import type { Command, Entry, State } from '../../../protocol/district/log/log-commands.ts';
 import type { ObservedNode } from '../../../simulation/checks/cluster-record.ts';
 import { Invariants, invariants } from '../../../simulation/checks/invariants.ts';

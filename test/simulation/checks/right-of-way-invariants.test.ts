@@ -4,8 +4,8 @@
  */
 import { expect, test } from 'vitest';
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
-import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { Emitted } from '../../../protocol/district/events/event.ts';
 import type { Command } from '../../../protocol/district/log/log-commands.ts';
 import type { ObservedNode } from '../../../simulation/checks/cluster-record.ts';
 import { Invariants } from '../../../simulation/checks/invariants.ts';

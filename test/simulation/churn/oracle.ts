@@ -4,8 +4,8 @@
  */
 import { lastIndexOf, lastTermOf } from '../../../machines/cluster/consensus/log.ts';
 import { type Replica, votersOf } from '../../../machines/cluster/consensus/replica-state.ts';
-import type { Fact } from '../../../protocol/cluster/event.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
+import type { Fact } from '../../../protocol/district/events/event.ts';
 import { watchSilentFaults } from './silent-faults.ts';
 import { isUp, type Member, replicaOf, type SimulatedMembers } from './simulated-members.ts';
 

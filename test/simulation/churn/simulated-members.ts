@@ -3,8 +3,8 @@
  * its departure, its restarts and its rules for rejoining, on a simulated clock, disk and network.
  */
 import type { Replica } from '../../../machines/cluster/consensus/replica-state.ts';
-import type { Fact } from '../../../protocol/cluster/event.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
+import type { Fact } from '../../../protocol/district/events/event.ts';
 import { startMember } from '../../../runtime/cluster-member/join-cluster.ts';
 import type { RunningNode } from '../../../runtime/host/node-host.ts';
 import { Keyring } from '../../../runtime/keys/authentication/keyring.ts';

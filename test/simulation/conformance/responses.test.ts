@@ -1,10 +1,10 @@
 /** Tests that the response comparison accepts exactly the variations that the protocol permits. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import type { InboundMessage } from '../../../protocol/cluster/event.ts';
-import type { Message } from '../../../protocol/cluster/messages.ts';
-import type { Send } from '../../../protocol/cluster/requests.ts';
 import { lan } from '../../../protocol/cluster/timing.ts';
+import type { InboundMessage } from '../../../protocol/district/events/event.ts';
+import type { Message } from '../../../protocol/district/events/messages.ts';
+import type { Send } from '../../../protocol/district/events/requests.ts';
 import type { FakePeer } from '../../../simulation/conformance/fake-peer.ts';
 import type { ReceivedMessage } from '../../../simulation/conformance/recorder.ts';
 import { ReferenceNode } from '../../../simulation/conformance/reference-node.ts';

@@ -3,8 +3,9 @@
  * message that the others receive.
  */
 import { expect, test } from 'vitest';
-import { decode, encode } from '../../../protocol/cluster/codec.ts';
-import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
+import { encode } from '../../../protocol/cluster/codec.ts';
+import { decode } from '../../../protocol/district/events/codec.ts';
+import type { InboundMessageOf } from '../../../protocol/district/events/event.ts';
 import { decodeOnce } from '../../../simulation/district/decode-cache.ts';
 
 const sender = { id: 'n1', group: 'g', incarnation: 1, counter: 1, timestamp: 0 };

@@ -3,8 +3,9 @@
  * fifth node and has its key, its store and its id.
  */
 import type { Replica } from '../../../machines/cluster/consensus/replica-state.ts';
-import type { Emitted, Only } from '../../../protocol/cluster/event.ts';
+import type { Only } from '../../../protocol/cluster/event.ts';
 import type { MessageAuthenticator } from '../../../protocol/cluster/message-authentication.ts';
+import type { Emitted } from '../../../protocol/district/events/event.ts';
 import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import type { Violation } from '../../../simulation/checks/invariants.ts';
 import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';

@@ -5,9 +5,9 @@
 import { describe, expect, test } from 'vitest';
 import { computeSettlingTimeMs } from '../../../machines/district/commands/right-of-way.ts';
 import { nodeMachines } from '../../../machines/node.ts';
-import type { Emitted } from '../../../protocol/cluster/event.ts';
 import { lan, type Timing } from '../../../protocol/cluster/timing.ts';
 import { digestOf } from '../../../protocol/digest.ts';
+import type { Emitted } from '../../../protocol/district/events/event.ts';
 import type { State } from '../../../protocol/district/log/log-commands.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import { createSharedDistrict } from '../../../simulation/district/shared-district.ts';

@@ -5,11 +5,12 @@
  * Its message counters continue from those of the impersonated node. That node's own messages are
  * still accepted, so no test passes merely because a node was silenced.
  */
-import { decode, encode } from '../../../protocol/cluster/codec.ts';
-import type { InboundMessage, InboundMessageOf } from '../../../protocol/cluster/event.ts';
+import { encode } from '../../../protocol/cluster/codec.ts';
 import type { MessageAuthenticator } from '../../../protocol/cluster/message-authentication.ts';
-import type { Message, MessageType } from '../../../protocol/cluster/messages.ts';
 import { ALL } from '../../../protocol/cluster/requests.ts';
+import { decode } from '../../../protocol/district/events/codec.ts';
+import type { InboundMessage, InboundMessageOf } from '../../../protocol/district/events/event.ts';
+import type { Message, MessageType } from '../../../protocol/district/events/messages.ts';
 import type { Simulation } from '../../../simulation/district/simulation.ts';
 import type { Address, Port } from '../../../transport/transport.ts';
 

@@ -5,7 +5,7 @@
  */
 import { expect, test } from 'vitest';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
-import type { Emitted } from '../../../protocol/cluster/event.ts';
+import type { Emitted } from '../../../protocol/district/events/event.ts';
 import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import { quantile } from '../../../protocol/quantile.ts';

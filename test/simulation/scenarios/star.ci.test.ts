@@ -4,8 +4,8 @@
  */
 import { expect, test } from 'vitest';
 import { applyAlarmChange, type DistrictAlarm } from '../../../protocol/alarms.ts';
-import type { BusEvent } from '../../../protocol/cluster/event.ts';
 import { lan } from '../../../protocol/cluster/timing.ts';
+import type { BusEvent } from '../../../protocol/district/events/event.ts';
 import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import { createSimulation } from '../../../simulation/district/simulation.ts';
 import { leaderOf } from '../../../simulation/scenarios/workload.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { mod } from '../../../protocol/arithmetic.ts';
-import type { Fact } from '../../../protocol/cluster/event.ts';
+import type { Fact } from '../../../protocol/district/events/event.ts';
 import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import { withDefaults } from '../../../protocol/district/resolved-district.ts';

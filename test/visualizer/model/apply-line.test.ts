@@ -1,6 +1,6 @@
 /** Tests how individual journal lines update the web UI's model of a district. */
 import { expect, test } from 'vitest';
-import type { Fact } from '../../../protocol/cluster/event.ts';
+import type { Fact } from '../../../protocol/district/events/event.ts';
 import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import type { Command } from '../../../protocol/district/log/log-commands.ts';
 import type { Order } from '../../../protocol/district/log/operator-orders.ts';

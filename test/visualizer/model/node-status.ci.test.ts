@@ -1,7 +1,7 @@
 /** Tests that the model says of a node's process only what the journal currently supports. */
 import { expect, test } from 'vitest';
-import type { Fact } from '../../../protocol/cluster/event.ts';
 import { lan } from '../../../protocol/cluster/timing.ts';
+import type { Fact } from '../../../protocol/district/events/event.ts';
 import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import type { Command } from '../../../protocol/district/log/log-commands.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';

@@ -4,7 +4,7 @@
  */
 
 import { isFlashing, isGreen } from '../../../protocol/cabinet/lamp.ts';
-import type { Fact } from '../../../protocol/cluster/event.ts';
+import type { Fact } from '../../../protocol/district/events/event.ts';
 import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import { callId, type Stop } from '../../../protocol/district/log/route.ts';
 import { logOf } from '../clusters.ts';

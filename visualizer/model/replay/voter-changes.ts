@@ -1,5 +1,5 @@
 /** Says why a leader changes the voters, from what it knew of them when it appended the change. */
-import type { FactOf } from '../../../protocol/cluster/event.ts';
+import type { FactOf } from '../../../protocol/district/events/event.ts';
 import type { DistrictView, NodeView } from '../district-view.ts';
 
 type Configuration = Pick<FactOf<'replica.configured'>, 'voters' | 'former'>;

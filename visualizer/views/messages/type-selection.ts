@@ -1,5 +1,5 @@
 /** The message types that the sequence diagram displays, including those that have yet to occur. */
-import type { MessageType } from '../../../protocol/cluster/messages.ts';
+import type { MessageType } from '../../../protocol/district/events/messages.ts';
 
 export interface TypeSelection {
   readonly isShownByDefault: boolean;

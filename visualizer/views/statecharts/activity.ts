@@ -2,7 +2,7 @@
  * Determines the active states of a chart, and infers which transitions led from one state value to
  * the next.
  */
-import { UNJOURNALED_FACTS } from '../../../protocol/district/journal/journal.ts';
+import { UNJOURNALED_FACTS } from '../../../protocol/district/events/local-events.ts';
 import {
   appendToPath,
   type Chart,

@@ -2,9 +2,9 @@
  * Turns a part of another cluster's state transfer into the log entry that adds what is new in it.
  */
 
+import type { StateTransferVersion } from '../../../../protocol/cluster/merge-messages.ts';
 import { isVacant } from '../../../../protocol/cluster/roster.ts';
 import type { State } from '../../../../protocol/district/log/log-commands.ts';
-import type { StateTransferVersion } from '../../../../protocol/district/log/merge-record.ts';
 import { listFileValues, toDescription, toFileValue } from '../../commands/file-values.ts';
 import {
   isFile,

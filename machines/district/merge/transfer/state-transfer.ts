@@ -5,17 +5,14 @@
  */
 
 import type { HistoryEntry } from '../../../../protocol/cluster/audit.ts';
+import type { StateTransferVersion } from '../../../../protocol/cluster/merge-messages.ts';
 import { digestOf } from '../../../../protocol/digest.ts';
 import type {
   CommandRecord,
   MergedMember,
   State,
 } from '../../../../protocol/district/log/log-commands.ts';
-import type {
-  Merges,
-  Receipt,
-  StateTransferVersion,
-} from '../../../../protocol/district/log/merge-record.ts';
+import type { Merges, Receipt } from '../../../../protocol/district/log/merge-record.ts';
 import type { Snapshot } from '../../../../protocol/district/log/stored-log.ts';
 import { listFileValues } from '../../commands/file-values.ts';
 import { mergesOf } from '../../commands/merge-records.ts';

@@ -1,6 +1,7 @@
 /** Decides which commands the leader appends for the state transfer of a node of another cluster. */
-import type { InboundMessageOf } from '../../../../protocol/cluster/event.ts';
+
 import type { Timing } from '../../../../protocol/cluster/timing.ts';
+import type { InboundMessageOf } from '../../../../protocol/district/events/event.ts';
 import type { Command, State } from '../../../../protocol/district/log/log-commands.ts';
 import { mergesOf } from '../../commands/merge-records.ts';
 import { toValues } from '../../registers/register-values.ts';

@@ -8,8 +8,8 @@
  * input survives a node restart. A transit call adjusts a green once and does not preempt.
  */
 
-import type { FactOf } from '../../../../protocol/cluster/event.ts';
 import type { Intersection } from '../../../../protocol/district/district.ts';
+import type { FactOf } from '../../../../protocol/district/events/event.ts';
 import {
   type Decoded,
   type DecodedCommand,

@@ -7,8 +7,8 @@
 
 import { isLit, type Lamps } from '../../../../protocol/cabinet/lamp.ts';
 import type { SensorFrame, VehicleReading } from '../../../../protocol/cabinet/sensor-readings.ts';
-import type { FactOf } from '../../../../protocol/cluster/event.ts';
 import type { Intersection } from '../../../../protocol/district/district.ts';
+import type { FactOf } from '../../../../protocol/district/events/event.ts';
 import { restsInWalk } from '../../../../protocol/district/signal-rules.ts';
 import { freeSpeedOf, lanesByIdOf } from '../../intersection-model/lane-index.ts';
 import { listOncomingLanes } from '../../intersection-model/oncoming-lanes.ts';

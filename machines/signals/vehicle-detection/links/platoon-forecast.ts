@@ -25,8 +25,8 @@
  */
 
 import type { SensorFrame } from '../../../../protocol/cabinet/sensor-readings.ts';
-import type { Message } from '../../../../protocol/cluster/messages.ts';
 import type { Intersection, Link } from '../../../../protocol/district/district.ts';
+import type { Message } from '../../../../protocol/district/events/messages.ts';
 import {
   ADVANCE_TRAVEL_S_MIN,
   FLOW_STEPS_MAX,

@@ -9,7 +9,7 @@
  */
 import { isGreen, type Lamps } from '../../../../protocol/cabinet/lamp.ts';
 import type { LoopReading, SensorFrame } from '../../../../protocol/cabinet/sensor-readings.ts';
-import type { Emitted } from '../../../../protocol/cluster/event.ts';
+import type { Emitted } from '../../../../protocol/district/events/event.ts';
 
 export interface QueueStart {
   readonly loop: string;

@@ -3,8 +3,9 @@
  * reports an empty road, so the diagnostics cannot tell that it has failed if it has never worked.
  * Pure helper functions for `unseen-demand.ts`.
  */
-import type { Emitted } from '../../../../protocol/cluster/event.ts';
+
 import type { Intersection } from '../../../../protocol/district/district.ts';
+import type { Emitted } from '../../../../protocol/district/events/event.ts';
 import {
   ALL_SILENT_AFTER_S,
   CONCURRENT_FACTOR,

@@ -1,7 +1,7 @@
 /** Decides from their reports which nodes, lamp drivers and gateways have stored all key records. */
 
 import { listRetirableNodes } from '../../../../machines/cluster/commands/roster.ts';
-import type { InboundMessageOf } from '../../../../protocol/cluster/event.ts';
+import type { InboundMessageOf } from '../../../../protocol/district/events/event.ts';
 import type { State } from '../../../../protocol/district/log/log-commands.ts';
 import { intersectionsOf } from '../../../../protocol/district/log/roster.ts';
 import { nodesOf } from '../../../../protocol/district/queries.ts';

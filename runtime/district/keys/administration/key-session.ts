@@ -3,7 +3,7 @@
  * a leader, because records spread outside the replicated log.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { BusEvent, Emitted } from '../../../../protocol/cluster/event.ts';
+import type { BusEvent, Emitted } from '../../../../protocol/district/events/event.ts';
 import type { State } from '../../../../protocol/district/log/log-commands.ts';
 import type { District } from '../../../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../../files/operator-error.ts';

@@ -18,7 +18,7 @@ import { commandGroups, loadCommand } from '../../../../cli/commands.ts';
 import type { Replica } from '../../../../machines/cluster/consensus/replica-state.ts';
 import { commandMachine } from '../../../../machines/district/operator/command.ts';
 import type { Lamps } from '../../../../protocol/cabinet/lamp.ts';
-import { decode } from '../../../../protocol/cluster/codec.ts';
+import { decode } from '../../../../protocol/district/events/codec.ts';
 import { readDistrict } from '../../../../runtime/district/files/district-file.ts';
 import { lampsAt } from '../../../../runtime/district/lamp-driver/lamp-driver-client.ts';
 import { serveStartup } from '../../../../runtime/district/sockets/startup-socket.ts';

@@ -4,8 +4,8 @@
  */
 import { expect, test } from 'vitest';
 import { createControllerEvents } from '../../../../formats/event-log/recording/controller-events.ts';
-import type { Fact } from '../../../../protocol/cluster/event.ts';
 import type { Intersection } from '../../../../protocol/district/district.ts';
+import type { Fact } from '../../../../protocol/district/events/event.ts';
 import { createAdoptCommand } from '../../../../protocol/district/log/free-plans.ts';
 import { createPlanNumberLookup, numbersOf } from '../../../../protocol/district/numbers.ts';
 import type { Plan } from '../../../../protocol/district/plan.ts';

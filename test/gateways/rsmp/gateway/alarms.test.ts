@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { AlarmForwarder } from '../../../../gateways/rsmp/gateway/alarm-forwarder.ts';
 import { toSxlAlarms } from '../../../../gateways/rsmp/gateway/district-alarms.ts';
 import { computeStateBits } from '../../../../gateways/rsmp/session/aggregated-status.ts';
-import type { InboundMessage } from '../../../../protocol/cluster/event.ts';
+import type { InboundMessage } from '../../../../protocol/district/events/event.ts';
 import { SampleSite } from './sample-site.ts';
 
 const component = { kind: 'controller', number: 0 } as const;

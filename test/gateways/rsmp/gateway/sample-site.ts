@@ -13,7 +13,10 @@ import {
   apply,
   validateCommand,
 } from '../../../../machines/district/replicated-state/apply-command.ts';
-import type { InboundMessage, InboundMessageOf } from '../../../../protocol/cluster/event.ts';
+import type {
+  InboundMessage,
+  InboundMessageOf,
+} from '../../../../protocol/district/events/event.ts';
 import type { Command, State } from '../../../../protocol/district/log/log-commands.ts';
 import { withDefaults } from '../../../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../../../runtime/files/operator-error.ts';

@@ -6,8 +6,8 @@ import {
   type ElectionInput,
   electionMachine,
 } from '../../../../machines/cluster/consensus/election.ts';
-import type { Message } from '../../../../protocol/cluster/messages.ts';
 import { lan } from '../../../../protocol/cluster/timing.ts';
+import type { Message } from '../../../../protocol/district/events/messages.ts';
 import { MachineRunner, receivedFrom } from '../../machine-runner.ts';
 import { prove, type Row, runSteps, type Step, sends } from '../../table.ts';
 

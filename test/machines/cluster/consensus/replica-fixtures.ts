@@ -9,8 +9,8 @@ import {
 } from '../../../../machines/cluster/consensus/replica.ts';
 import type { StoredLog } from '../../../../machines/cluster/consensus/replica-state.ts';
 import type { Voter } from '../../../../protocol/cluster/log-commands.ts';
-import type { Message } from '../../../../protocol/cluster/messages.ts';
 import { lan } from '../../../../protocol/cluster/timing.ts';
+import type { Message } from '../../../../protocol/district/events/messages.ts';
 import { NODE_FEATURES } from '../../../../protocol/district/log/features.ts';
 import type { Command, Entry } from '../../../../protocol/district/log/log-commands.ts';
 import { MachineRunner, receivedFrom } from '../../machine-runner.ts';

@@ -8,9 +8,9 @@ import {
   isCompatible,
 } from '../../../../machines/cluster/membership/compatible-contracts.ts';
 import type { Only } from '../../../../protocol/cluster/event.ts';
-import type { Message } from '../../../../protocol/cluster/messages.ts';
 import { type Contract, contractDigest, type Timing } from '../../../../protocol/cluster/timing.ts';
 import type { ContractState } from '../../../../protocol/cluster/timing-change.ts';
+import type { Message } from '../../../../protocol/district/events/messages.ts';
 import { contract, only, receivedFrom, sent } from '../../machine-runner.ts';
 import { first, second, third } from '../consensus/contract-fixtures.ts';
 import { announce, memberOf } from './membership-fixtures.ts';

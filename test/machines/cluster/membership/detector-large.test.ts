@@ -11,9 +11,9 @@ import {
   type Ring,
   withEntry,
 } from '../../../../machines/cluster/membership/monitor-ring.ts';
-import type { Emitted } from '../../../../protocol/cluster/event.ts';
 import { ALL } from '../../../../protocol/cluster/requests.ts';
 import { lan } from '../../../../protocol/cluster/timing.ts';
+import type { Emitted } from '../../../../protocol/district/events/event.ts';
 import { MachineRunner, only, receivedFrom, sent, typesOf } from '../../machine-runner.ts';
 
 const timing = lan();

@@ -5,10 +5,11 @@
 import { describe, expect, test } from 'vitest';
 import { detectorMachine } from '../../../../machines/cluster/membership/detector.ts';
 import { timeToPhiMs } from '../../../../machines/cluster/membership/phi-accrual.ts';
-import type { Emitted, Only } from '../../../../protocol/cluster/event.ts';
-import type { Message } from '../../../../protocol/cluster/messages.ts';
+import type { Only } from '../../../../protocol/cluster/event.ts';
 import { ALL } from '../../../../protocol/cluster/requests.ts';
 import { lan } from '../../../../protocol/cluster/timing.ts';
+import type { Emitted } from '../../../../protocol/district/events/event.ts';
+import type { Message } from '../../../../protocol/district/events/messages.ts';
 import { MachineRunner, only, receivedFrom, sent, typesOf } from '../../machine-runner.ts';
 
 const timing = lan();

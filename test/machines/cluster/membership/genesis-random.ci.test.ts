@@ -5,9 +5,9 @@
  */
 import { expect, test } from 'vitest';
 import { genesisMachine } from '../../../../machines/cluster/membership/genesis.ts';
-import type { Emitted } from '../../../../protocol/cluster/event.ts';
-import type { Message } from '../../../../protocol/cluster/messages.ts';
 import type { Write } from '../../../../protocol/cluster/requests.ts';
+import type { Emitted } from '../../../../protocol/district/events/event.ts';
+import type { Message } from '../../../../protocol/district/events/messages.ts';
 import { createRandom } from '../../../../simulation/district/random.ts';
 import { applyWrite, type Disk, recover } from '../../../../simulation/model-checker/disk-model.ts';
 import { sized } from '../../../size.ts';

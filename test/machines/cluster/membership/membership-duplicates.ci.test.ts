@@ -2,9 +2,9 @@
 import { describe, expect, test } from 'vitest';
 import { membershipMachine } from '../../../../machines/cluster/membership/membership.ts';
 import type { Only } from '../../../../protocol/cluster/event.ts';
-import type { Message } from '../../../../protocol/cluster/messages.ts';
 import { ALL } from '../../../../protocol/cluster/requests.ts';
 import { lan } from '../../../../protocol/cluster/timing.ts';
+import type { Message } from '../../../../protocol/district/events/messages.ts';
 import { MachineRunner, only, receivedFrom, sent, typesOf } from '../../machine-runner.ts';
 import { address, announce, inputOf, memberOf } from './membership-fixtures.ts';
 

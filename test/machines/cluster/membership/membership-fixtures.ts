@@ -5,8 +5,8 @@ import {
   membershipMachine,
 } from '../../../../machines/cluster/membership/membership.ts';
 import type { Only } from '../../../../protocol/cluster/event.ts';
-import type { Message } from '../../../../protocol/cluster/messages.ts';
 import { contractDigest } from '../../../../protocol/cluster/timing.ts';
+import type { Message } from '../../../../protocol/district/events/messages.ts';
 import { NODE_FEATURES } from '../../../../protocol/district/log/features.ts';
 import { contract, MachineRunner } from '../../machine-runner.ts';
 

@@ -12,8 +12,8 @@ import {
 } from '../../../../machines/cluster/membership/monitor-ring.ts';
 import type { Only } from '../../../../protocol/cluster/event.ts';
 import { ALL_TO_ALL_MAX, VIEW_PARTS } from '../../../../protocol/cluster/membership-messages.ts';
-import type { Message } from '../../../../protocol/cluster/messages.ts';
 import { ALL } from '../../../../protocol/cluster/requests.ts';
+import type { Message } from '../../../../protocol/district/events/messages.ts';
 import { MachineRunner, only, receivedFrom, sent, typesOf } from '../../machine-runner.ts';
 import { address, announce, inputOf, memberOf } from './membership-fixtures.ts';
 

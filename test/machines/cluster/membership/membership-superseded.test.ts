@@ -11,8 +11,8 @@ import {
   INCARNATION_STABLE_MS,
   INCARNATION_STEP_MAX,
 } from '../../../../protocol/cluster/incarnation.ts';
-import type { Message } from '../../../../protocol/cluster/messages.ts';
 import { ALL } from '../../../../protocol/cluster/requests.ts';
+import type { Message } from '../../../../protocol/district/events/messages.ts';
 import { MachineRunner, only, receivedFrom, sent, typesOf } from '../../machine-runner.ts';
 import { address, announce, inputOf, memberOf } from './membership-fixtures.ts';
 

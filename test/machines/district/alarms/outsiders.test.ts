@@ -1,7 +1,7 @@
 /** Tests which announcements from outside a node's cluster raise `nodeOutsideCluster`. */
 import { expect, test } from 'vitest';
-import type { FactOf } from '../../../../protocol/cluster/event.ts';
 import { lan } from '../../../../protocol/cluster/timing.ts';
+import type { FactOf } from '../../../../protocol/district/events/event.ts';
 import { createWatchedNode } from './watched-node.ts';
 
 type Peer = Partial<FactOf<'membership.sighted'>>;

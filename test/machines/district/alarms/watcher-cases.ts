@@ -9,8 +9,8 @@ import { initialState } from '../../../../machines/district/replicated-state/app
 import type { ClockFault } from '../../../../machines/district/time-base/majority-time.ts';
 import type { nodeWatchers } from '../../../../machines/node.ts';
 import { SENSOR_FAULTS } from '../../../../protocol/cabinet/sensor-readings.ts';
-import type { Message } from '../../../../protocol/cluster/messages.ts';
 import { VACANT } from '../../../../protocol/cluster/roster.ts';
+import type { Message } from '../../../../protocol/district/events/messages.ts';
 import type { State } from '../../../../protocol/district/log/log-commands.ts';
 import type { ConfiguredPlan } from '../../../../protocol/district/plan.ts';
 import type { VoterStatus } from '../../../../protocol/quorum-status.ts';

@@ -24,9 +24,9 @@ import { buildPlan } from '../../../../machines/signals/coordination/plan-builde
 import { coversDistrict } from '../../../../machines/signals/coordination/plan-selection.ts';
 import { HISTORY_MAX } from '../../../../protocol/cluster/audit.ts';
 import { requestIdOf } from '../../../../protocol/cluster/log-commands.ts';
+import type { StateTransferVersion } from '../../../../protocol/cluster/merge-messages.ts';
 import { isRetired, VACANT } from '../../../../protocol/cluster/roster.ts';
 import type { Command, State } from '../../../../protocol/district/log/log-commands.ts';
-import type { StateTransferVersion } from '../../../../protocol/district/log/merge-record.ts';
 import { buildAcknowledgementRecord } from '../../../../protocol/district/log/preempt-clear.ts';
 import {
   buildRetireCommand,

@@ -9,7 +9,7 @@ import {
   apply,
   validateCommand,
 } from '../../../../machines/district/replicated-state/apply-command.ts';
-import type { Emitted } from '../../../../protocol/cluster/event.ts';
+import type { Emitted } from '../../../../protocol/district/events/event.ts';
 import type { Command, State } from '../../../../protocol/district/log/log-commands.ts';
 import type { Order } from '../../../../protocol/district/log/operator-orders.ts';
 import { MachineRunner } from '../../machine-runner.ts';

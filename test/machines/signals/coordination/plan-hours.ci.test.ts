@@ -8,8 +8,8 @@ import {
   isSamePlan,
   selectNextPlan,
 } from '../../../../machines/signals/coordination/plan-selection.ts';
-import type { Emitted } from '../../../../protocol/cluster/event.ts';
 import { lan } from '../../../../protocol/cluster/timing.ts';
+import type { Emitted } from '../../../../protocol/district/events/event.ts';
 import type { Command, Member, State } from '../../../../protocol/district/log/log-commands.ts';
 import type { ConfiguredPlan, Plan } from '../../../../protocol/district/plan.ts';
 import { seeded } from '../../../transport/seeded-random.ts';

@@ -3,8 +3,8 @@
 import { describe, expect, test } from 'vitest';
 import { coordinationMachine } from '../../../../machines/signals/coordination/coordination.ts';
 import { selectNextPlan } from '../../../../machines/signals/coordination/plan-selection.ts';
-import type { Emitted } from '../../../../protocol/cluster/event.ts';
 import { lan } from '../../../../protocol/cluster/timing.ts';
+import type { Emitted } from '../../../../protocol/district/events/event.ts';
 import type { Command, Member } from '../../../../protocol/district/log/log-commands.ts';
 import type { ConfiguredPlan, Plan } from '../../../../protocol/district/plan.ts';
 import { MachineRunner, only, receivedFrom } from '../../machine-runner.ts';

@@ -1,8 +1,8 @@
 /** Tests how a node of a shared intersection reports the demand at its cabinet. */
 import { describe, expect, test } from 'vitest';
 import { demandMachine } from '../../../../machines/signals/shared-intersection/demand.ts';
-import type { Emitted } from '../../../../protocol/cluster/event.ts';
 import type { Intersection } from '../../../../protocol/district/district.ts';
+import type { Emitted } from '../../../../protocol/district/events/event.ts';
 import type { Command } from '../../../../protocol/district/log/log-commands.ts';
 import { createDistrict } from '../../../../simulation/district/generated-district.ts';
 import { MachineRunner, only, sent } from '../../machine-runner.ts';

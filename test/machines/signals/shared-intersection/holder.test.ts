@@ -6,8 +6,8 @@
 import { describe, expect, test } from 'vitest';
 import { computeSettlingTimeMs } from '../../../../machines/district/commands/right-of-way.ts';
 import { holderMachine } from '../../../../machines/signals/shared-intersection/holder.ts';
-import type { Emitted } from '../../../../protocol/cluster/event.ts';
-import type { ShowLampsRequest } from '../../../../protocol/cluster/requests.ts';
+import type { Emitted } from '../../../../protocol/district/events/event.ts';
+import type { ShowLampsRequest } from '../../../../protocol/district/events/requests.ts';
 import { createDistrict } from '../../../../simulation/district/generated-district.ts';
 import { MachineRunner, only } from '../../machine-runner.ts';
 import { isPlain } from '../../table.ts';

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { apply } from '../../../../machines/district/replicated-state/apply-command.ts';
 import { minLookaheadMs } from '../../../../machines/signals/shared-intersection/grant.ts';
 import { scheduleMachine } from '../../../../machines/signals/shared-intersection/schedule.ts';
-import type { Emitted } from '../../../../protocol/cluster/event.ts';
+import type { Emitted } from '../../../../protocol/district/events/event.ts';
 import type { Command, State } from '../../../../protocol/district/log/log-commands.ts';
 import { MachineRunner, only } from '../../machine-runner.ts';
 import { isPlain } from '../../table.ts';

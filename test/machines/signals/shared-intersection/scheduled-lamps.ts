@@ -19,8 +19,8 @@ import {
 } from '../../../../machines/signals/shared-intersection/waiting-limit.ts';
 import { isGreen, type Lamps } from '../../../../protocol/cabinet/lamp.ts';
 import { createSafetyChecker } from '../../../../protocol/cabinet/lamp-safety-checker.ts';
-import type { ShowLampsRequest } from '../../../../protocol/cluster/requests.ts';
 import type { Intersection } from '../../../../protocol/district/district.ts';
+import type { ShowLampsRequest } from '../../../../protocol/district/events/requests.ts';
 import type { Command, State } from '../../../../protocol/district/log/log-commands.ts';
 import type { Plan } from '../../../../protocol/district/plan.ts';
 import { nodesOf } from '../../../../protocol/district/queries.ts';

@@ -4,9 +4,9 @@
  */
 import { roundToMs } from '../../../../protocol/arithmetic.ts';
 import { isFlashing } from '../../../../protocol/cabinet/lamp.ts';
-import type { Fact } from '../../../../protocol/cluster/event.ts';
 import { checkIntersection, checkPlan } from '../../../../protocol/district/check-intersection.ts';
 import type { Control, Intersection } from '../../../../protocol/district/district.ts';
+import type { Fact } from '../../../../protocol/district/events/event.ts';
 import { createWaitingLimitChecker } from '../../../../protocol/district/journal/waiting-limit-checker.ts';
 import type { Plan } from '../../../../protocol/district/plan.ts';
 import { TestBench } from '../../../../simulation/timing-check/test-bench.ts';

@@ -3,7 +3,7 @@
  * control.
  */
 import { describe, expect, test } from 'vitest';
-import type { Emitted } from '../../../../protocol/cluster/event.ts';
+import type { Emitted } from '../../../../protocol/district/events/event.ts';
 import type { Order } from '../../../../protocol/district/log/operator-orders.ts';
 import { SensedIntersection } from './sensed-intersection.ts';
 import { traffic } from './traffic-estimates.ts';

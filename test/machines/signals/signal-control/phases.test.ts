@@ -3,8 +3,8 @@
  * it must send none.
  */
 import { describe, expect, test } from 'vitest';
-import type { Emitted } from '../../../../protocol/cluster/event.ts';
 import type { Intersection } from '../../../../protocol/district/district.ts';
+import type { Emitted } from '../../../../protocol/district/events/event.ts';
 import { only, typesOf } from '../../machine-runner.ts';
 import {
   adopt,

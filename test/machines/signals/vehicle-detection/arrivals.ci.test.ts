@@ -7,7 +7,7 @@ import { describe, expect, test } from 'vitest';
 import { listBlockedGroups } from '../../../../machines/signals/signal-control/planner/congestion-policy.ts';
 import { arrivalsMachine } from '../../../../machines/signals/vehicle-detection/arrivals.ts';
 import type { VehicleReading } from '../../../../protocol/cabinet/sensor-readings.ts';
-import type { FactOf } from '../../../../protocol/cluster/event.ts';
+import type { FactOf } from '../../../../protocol/district/events/event.ts';
 import { MachineRunner, only, receivedFrom, sent } from '../../machine-runner.ts';
 import { crossroads } from '../signal-control/two-stage-intersection.ts';
 

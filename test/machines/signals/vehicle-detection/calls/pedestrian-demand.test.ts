@@ -7,8 +7,8 @@ import { chooseActuatedStage } from '../../../../../machines/signals/signal-cont
 import { arrivalsMachine } from '../../../../../machines/signals/vehicle-detection/arrivals.ts';
 import type { Lamp } from '../../../../../protocol/cabinet/lamp.ts';
 import type { PedestrianReading } from '../../../../../protocol/cabinet/sensor-readings.ts';
-import type { FactOf } from '../../../../../protocol/cluster/event.ts';
 import type { Group, Intersection, Stage } from '../../../../../protocol/district/district.ts';
+import type { FactOf } from '../../../../../protocol/district/events/event.ts';
 import { MachineRunner } from '../../../machine-runner.ts';
 import { junction, traffic } from '../../signal-control/traffic-estimates.ts';
 

@@ -7,13 +7,13 @@ import { chooseActuatedStage } from '../../../../../machines/signals/signal-cont
 import { arrivalsMachine } from '../../../../../machines/signals/vehicle-detection/arrivals.ts';
 import type { Lamps } from '../../../../../protocol/cabinet/lamp.ts';
 import type { VehicleReading } from '../../../../../protocol/cabinet/sensor-readings.ts';
-import type { FactOf } from '../../../../../protocol/cluster/event.ts';
 import type {
   Control,
   Group,
   Intersection,
   Stage,
 } from '../../../../../protocol/district/district.ts';
+import type { FactOf } from '../../../../../protocol/district/events/event.ts';
 import { MachineRunner } from '../../../machine-runner.ts';
 import { findViolations, SensedIntersection } from '../../signal-control/sensed-intersection.ts';
 import { junction, traffic } from '../../signal-control/traffic-estimates.ts';

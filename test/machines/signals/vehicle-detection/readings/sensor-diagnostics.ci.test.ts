@@ -12,7 +12,7 @@ import type {
   Reading,
   Sensing,
 } from '../../../../../protocol/cabinet/sensor-readings.ts';
-import type { FactOf } from '../../../../../protocol/cluster/event.ts';
+import type { FactOf } from '../../../../../protocol/district/events/event.ts';
 import { MachineRunner } from '../../../machine-runner.ts';
 import { junction } from '../../signal-control/traffic-estimates.ts';
 
