@@ -1,5 +1,6 @@
 /** Reads the roster and the live nodes from a node's machines, for alarms and status reports. */
 
+import type { State } from '../../protocol/district/log/log-commands.ts';
 import type { RosterView } from '../../machines/cluster/alarms/watcher.ts';
 import { tentativeState, votersOf } from '../../machines/cluster/consensus/replica-state.ts';
 import { valueAt } from '../../machines/collections/immutable-map.ts';
@@ -9,7 +10,7 @@ import { listOutdatedNodes } from '../../protocol/district/log/features.ts';
 import type { QuorumStatus, VoterStatus } from '../../protocol/quorum-status.ts';
 
 /** Returns undefined while the node belongs to no cluster. */
-export const readRosterView = (stateOf: GetSnapshot): RosterView | undefined => {
+export const readRosterView = (stateOf: GetSnapshot): RosterView<State> | undefined => {
   const replica = stateOf('replica')?.context;
   const membership = stateOf('membership')?.context;
   const voters = replica ? votersOf(replica).voters : [];

@@ -89,7 +89,7 @@ export interface WireOptions {
   readonly majorityClock?: Pick<MajorityClock, 'record' | 'read'>;
   /** Decodes received bytes into a message. */
   readonly decode: typeof decode;
-  readonly encode?: typeof encode | undefined;
+  readonly encode?: typeof encode<Message> | undefined;
   /**
    * The message authenticator. If set, outgoing messages are authenticated, and incoming messages
    * that fail verification are rejected.

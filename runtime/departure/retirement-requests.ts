@@ -6,6 +6,7 @@
  * A node does not propose the retirement itself, because that needs the operator key, and because
  * nodes that leave together would each count on the others to stay.
  */
+import type { State } from '../../protocol/district/log/log-commands.ts';
 import type { Clock } from '../../actors/bus/clock.ts';
 import type { GreenwaveNode } from '../../actors/district/node/node.ts';
 import { readRosterView } from '../../actors/node/roster-view.ts';
@@ -38,7 +39,7 @@ interface Options {
 }
 
 const decideRetirement = (
-  { state, voters, liveStoreOf }: RosterView,
+  { state, voters, liveStoreOf }: RosterView<State>,
   leaver: Voter,
   { retiresDeadVoters }: Options,
 ): Command | undefined => {

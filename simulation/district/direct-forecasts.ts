@@ -4,6 +4,7 @@
  * each one to every node grows with the square of the district's size. Other messages are encoded
  * as usual.
  */
+import type { Message } from '../../protocol/district/events/messages.ts';
 import { encode } from '../../protocol/cluster/codec.ts';
 import type { Decoded } from '../../protocol/district/events/codec.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
@@ -13,7 +14,7 @@ import { decodeOnce } from './decode-cache.ts';
 /** The forecasts in flight, keyed by the placeholder bytes that the network carries. */
 const forecasts = new WeakMap<Uint8Array, { intersection: string; decoded: Decoded }>();
 
-const encodeDirectly: typeof encode = (message, sender) => {
+const encodeDirectly: typeof encode<Message> = (message, sender) => {
   if (message.type !== 'arrivals.forecast') return encode(message, sender);
   const { id: from, group, incarnation, counter, timestamp } = sender;
   const placeholder = new Uint8Array(1);

@@ -84,7 +84,7 @@ const COMMON_FIELDS = ['t', 'node', 'kind'];
 
 export const journalKinds = (): string => {
   const descriptionOf = createDescriptionLookup(
-    'protocol/district/journal/journal.ts',
+    ['protocol/district/journal/journal.ts'],
     'journalTable',
   );
   return [

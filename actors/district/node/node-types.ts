@@ -100,7 +100,7 @@ export interface NodeOptions {
    */
   readonly decode?: typeof decode;
   /** Replaces the message encoder. It must match the decoders of all receivers. */
-  readonly encode?: typeof encode;
+  readonly encode?: typeof encode<Message>;
   /**
    * The message authenticator. If set, the node authenticates outgoing messages and rejects
    * incoming messages that fail verification. The transport needs the same keys for its

@@ -4,6 +4,7 @@
  * after a power cut. An absent node may only be cut off, so no reason says that it is down.
  */
 
+import type { State } from '../../../protocol/district/log/log-commands.ts';
 import { ALARMS_MAX } from '../../../protocol/alarms.ts';
 import {
   describeLostSignals,
@@ -29,12 +30,12 @@ const RETIRED_REASON =
   'this node has been removed from the district; stop its services, or start it with an empty data directory to add it again';
 
 /** True if a board with this node id has been retired, and none has replaced it. */
-const hasRetired = (state: RosterView['state'], id: string): boolean =>
+const hasRetired = (state: State, id: string): boolean =>
   state.retired?.some(({ node }) => node === id) === true &&
   state.members.every((member) => member.node !== id || isVacant(member));
 
 /** Returns the reason for an alarm, by the id of each absent node. */
-const findAbsentNodes = ({ state, voters, liveStoreOf }: RosterView): Map<string, string> => {
+const findAbsentNodes = ({ state, voters, liveStoreOf }: RosterView<State>): Map<string, string> => {
   const absent = new Map<string, string>();
   for (const { node, store } of [...voters, ...state.members]) {
     if (liveStoreOf(node) !== undefined || isRetired(state, { node, store })) continue;
@@ -57,7 +58,7 @@ const findAbsentNodes = ({ state, voters, liveStoreOf }: RosterView): Map<string
   return absent;
 };
 
-const compareNodes = (roster: RosterView, node: NodeView) => {
+const compareNodes = (roster: RosterView<State>, node: NodeView) => {
   const absent = findAbsentNodes(roster);
   const isReported = (peer: string) =>
     node.alarms.some(({ alarm, about }) => alarm === 'nodeLost' && about === peer);
@@ -77,7 +78,7 @@ const compareNodes = (roster: RosterView, node: NodeView) => {
 
 /** Says what in the log may keep an intersection without a node from its fallback cycle. */
 const classifyFallback = (
-  state: RosterView['state'],
+  state: State,
   intersection: Intersection,
 ): CauseOf<'fallbackActive'> => {
   const isHere = (one: { readonly intersection: string }) => one.intersection === intersection.id;
@@ -87,7 +88,7 @@ const classifyFallback = (
   return state.preemptions?.some(isHere) ? 'preemption' : 'noOverride';
 };
 
-const compareIntersections = ({ state, liveStoreOf }: RosterView, node: NodeView) => {
+const compareIntersections = ({ state, liveStoreOf }: RosterView<State>, node: NodeView) => {
   const orphaned = intersectionsOf(state)
     .filter((one) => hasFallbackCycle(node.district, one))
     .filter((one) => nodesOf(one).every((peer) => liveStoreOf(peer) === undefined));

@@ -160,12 +160,14 @@ export const watcherCases: Readonly<Record<keyof typeof nodeWatchers, readonly C
       '0 +revokedKey ann, 90 -revokedKey ann',
     ],
   ],
-  merges: [
+  blockedMerges: [
     [
       'follows a blocked merge',
       [{ type: 'merge.blocked', reason }, { type: 'merge.unblocked' }],
       '0 +mergeBlocked, 0 -mergeBlocked',
     ],
+  ],
+  merges: [
     [
       'reports each set of conflicts once',
       [withConflicts('a'), withConflicts('a'), 1_000, withConflicts('a', 'b'), withConflicts()],
