@@ -1,12 +1,12 @@
 /** Reads the roster and the live nodes from a node's machines, for alarms and status reports. */
 
-import type { State } from '../../protocol/district/log/log-commands.ts';
 import type { RosterView } from '../../machines/cluster/alarms/watcher.ts';
 import { tentativeState, votersOf } from '../../machines/cluster/consensus/replica-state.ts';
 import { valueAt } from '../../machines/collections/immutable-map.ts';
 import type { GetSnapshot } from '../../machines/node.ts';
 import type { Voter } from '../../protocol/cluster/log-commands.ts';
 import { listOutdatedNodes } from '../../protocol/district/log/features.ts';
+import type { State } from '../../protocol/district/log/log-commands.ts';
 import type { QuorumStatus, VoterStatus } from '../../protocol/quorum-status.ts';
 
 /** Returns undefined while the node belongs to no cluster. */

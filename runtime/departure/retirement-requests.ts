@@ -6,7 +6,7 @@
  * A node does not propose the retirement itself, because that needs the operator key, and because
  * nodes that leave together would each count on the others to stay.
  */
-import type { State } from '../../protocol/district/log/log-commands.ts';
+
 import type { Clock } from '../../actors/bus/clock.ts';
 import type { GreenwaveNode } from '../../actors/district/node/node.ts';
 import { readRosterView } from '../../actors/node/roster-view.ts';
@@ -14,7 +14,7 @@ import type { RosterView } from '../../machines/cluster/alarms/watcher.ts';
 import type { Voter } from '../../protocol/cluster/log-commands.ts';
 import { isRetired, isSameVoter, LEAVING } from '../../protocol/cluster/roster.ts';
 import type { Emitted } from '../../protocol/district/events/event.ts';
-import type { Command } from '../../protocol/district/log/log-commands.ts';
+import type { Command, State } from '../../protocol/district/log/log-commands.ts';
 import { buildRetireCommand } from '../../protocol/district/log/roster.ts';
 import { readReplica } from './cluster-view.ts';
 

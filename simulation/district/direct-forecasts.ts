@@ -4,9 +4,10 @@
  * each one to every node grows with the square of the district's size. Other messages are encoded
  * as usual.
  */
-import type { Message } from '../../protocol/district/events/messages.ts';
+
 import { encode } from '../../protocol/cluster/codec.ts';
 import type { Decoded } from '../../protocol/district/events/codec.ts';
+import type { Message } from '../../protocol/district/events/messages.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { decodeOnce } from './decode-cache.ts';

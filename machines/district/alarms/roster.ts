@@ -4,7 +4,6 @@
  * after a power cut. An absent node may only be cut off, so no reason says that it is down.
  */
 
-import type { State } from '../../../protocol/district/log/log-commands.ts';
 import { ALARMS_MAX } from '../../../protocol/alarms.ts';
 import {
   describeLostSignals,
@@ -13,6 +12,7 @@ import {
 import { isRetired, isVacant } from '../../../protocol/cluster/roster.ts';
 import type { CauseOf } from '../../../protocol/district/alarm-table.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { State } from '../../../protocol/district/log/log-commands.ts';
 import { orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
 import { intersectionsOf } from '../../../protocol/district/log/roster.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
@@ -35,7 +35,11 @@ const hasRetired = (state: State, id: string): boolean =>
   state.members.every((member) => member.node !== id || isVacant(member));
 
 /** Returns the reason for an alarm, by the id of each absent node. */
-const findAbsentNodes = ({ state, voters, liveStoreOf }: RosterView<State>): Map<string, string> => {
+const findAbsentNodes = ({
+  state,
+  voters,
+  liveStoreOf,
+}: RosterView<State>): Map<string, string> => {
   const absent = new Map<string, string>();
   for (const { node, store } of [...voters, ...state.members]) {
     if (liveStoreOf(node) !== undefined || isRetired(state, { node, store })) continue;
@@ -77,10 +81,7 @@ const compareNodes = (roster: RosterView<State>, node: NodeView) => {
 };
 
 /** Says what in the log may keep an intersection without a node from its fallback cycle. */
-const classifyFallback = (
-  state: State,
-  intersection: Intersection,
-): CauseOf<'fallbackActive'> => {
+const classifyFallback = (state: State, intersection: Intersection): CauseOf<'fallbackActive'> => {
   const isHere = (one: { readonly intersection: string }) => one.intersection === intersection.id;
   const orders = state.orders?.filter(isHere) ?? [];
   if (nodesOf(intersection).some((peer) => hasRetired(state, peer))) return 'retired';
