@@ -46,7 +46,8 @@ const omitExplainedLinks = (alarms: readonly Alarm[]): readonly Alarm[] =>
 /** Returns how many members must found a replicated actor's cluster, if this one has none yet. */
 const countAwaitedFounders = (getSnapshot: Node['getSnapshot']): number | undefined => {
   const genesis = getSnapshot('genesis')?.context;
-  return genesis?.group === '' ? genesis.quorumMin : undefined;
+  const isReplicated = getSnapshot('merge')?.context.neverMerges;
+  return isReplicated && genesis?.group === '' ? genesis.voterPolicy?.foundersMin : undefined;
 };
 
 export const listAlarmFaults = ({ id, alarms, getSnapshot }: Node): Fault[] =>
