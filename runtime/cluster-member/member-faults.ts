@@ -5,9 +5,9 @@
 import type { GreenwaveNode } from '../../actors/district/node/node.ts';
 import { readQuorumStatus } from '../../actors/node/roster-view.ts';
 import type { Alarm, Explanation } from '../../protocol/alarms.ts';
+import type { ClusterAlarmKind } from '../../protocol/cluster/alarm-rules.ts';
 import { ORIGIN_FILE } from '../store/store-origin.ts';
 import type { Fault } from './fault-reports.ts';
-import type { ClusterAlarmKind } from '../../protocol/cluster/alarm-rules.ts';
 
 type Node = Pick<GreenwaveNode, 'id' | 'alarms' | 'getSnapshot'>;
 

@@ -9,7 +9,7 @@ import type { GreenwaveNode } from '../../actors/district/node/node.ts';
 import { termAt } from '../../machines/cluster/consensus/log.ts';
 import { isVoter } from '../../machines/cluster/consensus/quorum.ts';
 import { votersOf } from '../../machines/cluster/consensus/replica-state.ts';
-import type { BusEvent } from '../../protocol/cluster/event.ts';
+import type { BusEvent } from '../../protocol/district/events/event.ts';
 import { readReplica } from '../departure/cluster-view.ts';
 
 type Node = Pick<GreenwaveNode, 'watch' | 'getSnapshot'>;
