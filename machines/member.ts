@@ -1,71 +1,38 @@
 /**
- * The machines of a *member*: what every process of a cluster runs, whether or not it has signals.
- * An application's member runs only these, so this file must not import `signals/`. `node.ts` adds
- * the rest.
+ * The machines of an application's *member*, which are those of the cluster with the member's state
+ * machine and policies. `node.ts` lists those of a district's node.
  */
 
+import { REQUIRED_FEATURES } from '../protocol/cluster/required-features.ts';
 import { VOLATILE_STORE } from '../protocol/cluster/roster.ts';
-import { digestOf } from '../protocol/digest.ts';
-import { NODE_FEATURES } from '../protocol/district/log/features.ts';
-import { followsPlan } from '../protocol/district/queries.ts';
 import { contractMachine } from './cluster/consensus/contract.ts';
 import { electionMachine } from './cluster/consensus/election.ts';
 import { electorateMachine } from './cluster/consensus/electorate.ts';
 import { leaseMachine } from './cluster/consensus/lease.ts';
 import { progressMachine } from './cluster/consensus/progress.ts';
-import { replicaMachine } from './cluster/consensus/replica.ts';
-import { findLastUnappliedIndex, replayLog } from './cluster/consensus/stored-log.ts';
+import { createReplicaMachine } from './cluster/consensus/replica.ts';
+import { findLastUnappliedIndex, replayStoredLog } from './cluster/consensus/stored-log.ts';
 import { timekeeperMachine } from './cluster/consensus/timekeeper.ts';
 import { keysMachine } from './cluster/keys/keys.ts';
+import { memberStateMachine } from './cluster/member/state-machine.ts';
 import { detectorMachine } from './cluster/membership/detector.ts';
+import { createEnrolmentMachine } from './cluster/membership/enrolment.ts';
 import { genesisMachine } from './cluster/membership/genesis.ts';
 import { membershipMachine } from './cluster/membership/membership.ts';
+import { migrationMachine } from './cluster/merge/migration.ts';
+import type { StateMachine } from './cluster/state-machine.ts';
 import { createDurableVoters, UNATTENDED_VOTERS } from './cluster/voter-policy.ts';
-import { descriptionMachine } from './district/description/description.ts';
-import { enrolmentMachine } from './district/description/enrolment.ts';
-import { reloadMachine } from './district/description/reload.ts';
-import { startupMachine } from './district/description/startup.ts';
-import { DISTRICT_WAIT_MS } from './district/description/startup-setup.ts';
-import {
-  deriveStatus,
-  hasLog,
-  isUnusedStore,
-  withholdsFile,
-} from './district/description/startup-status.ts';
-import { findOrdersAhead } from './district/merge/carried.ts';
-import { mergeMachine } from './district/merge/merge.ts';
-import { callsMachine } from './district/orders/calls.ts';
-import { ordersMachine } from './district/orders/orders.ts';
-import { recoverOrders } from './district/orders/stored-orders.ts';
-import { findStoredEnd } from './district/replicated-state/log-replay.ts';
-import { timebaseMachine } from './district/time-base/timebase.ts';
-
-import {
-  baseInput,
-  intersectionInput,
-  isApplicationMember,
-  type NodeInput,
-  storedStateInput,
-} from './node-input.ts';
+import { baseInput, type MemberInput } from './member-input.ts';
 import { child, createSupervisor, type MachinesOf, machinesOf } from './supervisor.ts';
 
-const isStoredMember = (input: NodeInput): boolean =>
-  isApplicationMember(input) && !input.features?.includes(VOLATILE_STORE);
+/** With `founders`, the log is the only copy of a replicated actor's state. */
+const selectPolicies = ({ founders }: MemberInput) =>
+  founders === undefined
+    ? { voterPolicy: UNATTENDED_VOTERS, neverMerges: false }
+    : { voterPolicy: createDurableVoters(founders), neverMerges: true };
 
-const statusOf = ({ stored, description, waitForDistrict = false }: NodeInput) =>
-  deriveStatus({ stored, agreed: description?.agreed, waitForDistrict });
-const hasUnusedStore = (node: NodeInput): boolean =>
-  node.mayHaveRealLamps === true && isUnusedStore(node.stored, statusOf(node));
-const listStoredRoster = ({ stored }: NodeInput) =>
-  replayLog(stored.log).state.members.map(({ node, store }) => ({ node, store }));
-const votingInput = (node: NodeInput) => ({
-  ...baseInput(node),
-  ...(isApplicationMember(node) && { voterPolicy: UNATTENDED_VOTERS }),
-  ...(node.founders !== undefined && { voterPolicy: createDurableVoters(node.founders) }),
-});
-
-/** The child machines of a member with their inputs, in the order in which they receive each event. */
-export const memberChildren = {
+/** The machines that are the same in every cluster, with the inputs that every cluster gives them. */
+export const clusterChildren = {
   contract: child(contractMachine, (node) => ({
     ...baseInput(node),
     filed: node.filed,
@@ -82,31 +49,17 @@ export const memberChildren = {
     filed: node.filed,
     agreed: node.stored.contract?.contract ?? null,
     versions: node.versions,
-    features: node.features ?? NODE_FEATURES,
+    features: node.features ?? REQUIRED_FEATURES,
     isObserver: node.isObserver,
-    ...(node.intersection && {
-      intersection: { id: node.intersection.id, digest: digestOf(node.intersection) },
-    }),
   })),
   genesis: child(genesisMachine, (node) => ({
-    ...votingInput(node),
+    ...baseInput(node),
     district: node.district,
     expect: node.expect,
     ...(node.expectForMs !== undefined && { expectForMs: node.expectForMs }),
-    // Like an observer, a node that waits for its district only joins an existing cluster.
-    isObserver: node.isObserver || node.waitForDistrict === true || withholdsFile(statusOf(node)),
+    isObserver: node.isObserver,
     stored: node.stored.group,
     ballot: node.stored.ballot,
-  })),
-  merge: child(mergeMachine, (node) => ({
-    ...baseInput(node),
-    ...(isApplicationMember(node) && { isApplicationMember: true }),
-    ...(isStoredMember(node) && { isStoredMember: true }),
-    ...(node.founders !== undefined && { neverMerges: true }),
-    district: node.district,
-    ...(node.intersection && !node.isObserver && { intersection: node.intersection.id }),
-    status: statusOf(node),
-    stored: node.stored,
   })),
   detector: child(detectorMachine, (node) => ({
     ...baseInput(node),
@@ -117,85 +70,65 @@ export const memberChildren = {
     stored: node.stored.vote,
     ...(node.stored.isCopy && { isCopy: true }),
   })),
-  replica: child(replicaMachine, (node) => ({
-    ...baseInput(node),
-    incarnation: node.incarnation,
-    stored: node.stored.log,
-    ...(node.stored.commit && { storedCommit: node.stored.commit }),
-    planIds: node.filedPlans.map(({ id }) => id),
-    isObserver: node.isObserver,
-    ...(node.omitsHistory && { omitsHistory: true }),
-  })),
   progress: child(progressMachine, baseInput),
   lease: child(leaseMachine, baseInput),
-  enrolment: child(enrolmentMachine, (node) => ({
-    ...baseInput(node),
-    intersection: node.agreed ?? node.intersection,
-    status: statusOf(node),
-    // Plans cover only this district, so links that cross its border are not written to the
-    // log.
-    links: node.links.filter((link) => !('district' in link)),
-    features: node.features ?? NODE_FEATURES,
-    isObserver: node.isObserver,
-    pendingIndex: findLastUnappliedIndex(node.stored.log),
-  })),
-  electorate: child(electorateMachine, votingInput),
+  electorate: child(electorateMachine, baseInput),
   timekeeper: child(timekeeperMachine, (node) => ({
     ...baseInput(node),
     incarnation: node.incarnation,
   })),
-  timebase: child(timebaseMachine, (node) => ({
-    ...storedStateInput(node),
-    timing: node.contract.timing,
-    followsPlan: followsPlan(node.intersection ?? {}),
-  })),
-  orders: child(ordersMachine, (node) => ({
-    id: node.id,
-    countdowns: node.stored.orders ?? {},
-    intersection: node.intersection,
-    ...(node.stored.added && { hasAdded: true }),
-    ...(node.forcedMsMax !== undefined && { forcedMsMax: node.forcedMsMax }),
-    stored:
-      node.storedOrders ??
-      findOrdersAhead(node.stored) ??
-      recoverOrders(node.stored.log, node.intersection),
-  })),
-  calls: child(callsMachine, (node) => ({
-    id: node.id,
-    intersection: node.intersection?.id ?? null,
-    isObserver: node.isObserver,
-    storedEnd: findStoredEnd(node.stored.log),
-  })),
-  description: child(
-    descriptionMachine,
-    ({ id, store, incarnation, intersection, description, stored }) => ({
-      id,
-      store,
-      incarnation,
-      file: intersection,
-      isRetired: stored.isRetired === true,
-      ...description,
-    }),
-  ),
-  startup: child(startupMachine, (node) => ({
-    ...intersectionInput(node),
-    district: node.district,
-    store: node.store,
-    incarnation: node.incarnation,
-    peers: node.peers ?? [],
-    hasStoredLog: hasLog(node.stored),
-    countdowns: node.stored.orders ?? {},
-    storedRoster: listStoredRoster(node),
-    status: statusOf(node),
-    hasUnverifiedOrder: node.hasUnverifiedOrder === true,
-    districtWaitMs: node.districtWaitMs ?? DISTRICT_WAIT_MS,
-    ...(hasUnusedStore(node) && { isUnused: true }),
-  })),
-  reload: child(reloadMachine, () => undefined),
   keys: child(keysMachine, ({ id, district, isObserver }) => ({ id, district, isObserver })),
 };
+
+export const replicaInput = (node: MemberInput) => ({
+  ...baseInput(node),
+  incarnation: node.incarnation,
+  stored: node.stored.log,
+  ...(node.stored.commit && { storedCommit: node.stored.commit }),
+  isObserver: node.isObserver,
+});
+
+export const enrolmentInput = (node: MemberInput) => ({
+  ...baseInput(node),
+  features: node.features ?? REQUIRED_FEATURES,
+  isObserver: node.isObserver,
+  pendingIndex: findLastUnappliedIndex(node.stored.log),
+});
+
+/** Returns the child machines of a member with their inputs, in the order in which they receive each event. */
+export const createMemberChildren = (stateMachine: StateMachine) => ({
+  contract: clusterChildren.contract,
+  membership: clusterChildren.membership,
+  genesis: child(genesisMachine, (node) => ({
+    ...clusterChildren.genesis.input(node),
+    // A member that has lost its store only joins a cluster, because a new one would replace its state.
+    isObserver: node.isObserver || (node.stored.loss !== undefined && !node.stored.group),
+    voterPolicy: selectPolicies(node).voterPolicy,
+  })),
+  migration: child(migrationMachine, (node) => ({
+    ...baseInput(node),
+    district: node.district,
+    neverMerges: selectPolicies(node).neverMerges,
+    isStoredMember: !node.isObserver && !node.features?.includes(VOLATILE_STORE),
+    stored: replayStoredLog(stateMachine, node.stored.log),
+  })),
+  detector: clusterChildren.detector,
+  election: clusterChildren.election,
+  replica: child(createReplicaMachine(stateMachine), replicaInput),
+  progress: clusterChildren.progress,
+  lease: clusterChildren.lease,
+  enrolment: child(createEnrolmentMachine(), enrolmentInput),
+  electorate: child(electorateMachine, (node) => ({
+    ...baseInput(node),
+    voterPolicy: selectPolicies(node).voterPolicy,
+  })),
+  timekeeper: clusterChildren.timekeeper,
+  keys: clusterChildren.keys,
+});
+
+const memberChildren = createMemberChildren(memberStateMachine);
 
 export const memberMachines: MachinesOf<typeof memberChildren> = machinesOf(memberChildren);
 
 /** The root machine of an application's member. */
-export const memberMachine = createSupervisor(memberChildren);
+export const memberMachine = createSupervisor<MemberInput>(memberChildren);

@@ -1,49 +1,16 @@
 /** The input of a node's supervisor, and the parts of it that several child machines receive. */
 
-import type { Contract, Timing } from '../protocol/cluster/timing.ts';
 import type { Intersection, Link } from '../protocol/district/district.ts';
 import type { ConfiguredPlan } from '../protocol/district/plan.ts';
-import { replayLog } from './cluster/consensus/stored-log.ts';
+import { findStoredEnd } from './cluster/consensus/stored-log.ts';
 import type { AgreedDescription } from './district/description/description-choice.ts';
 import type { StoredOrders } from './district/orders/stored-orders.ts';
-import { findStoredEnd } from './district/replicated-state/log-replay.ts';
+import { replayLog } from './district/replicated-state/log-replay.ts';
+import type { MemberInput } from './member-input.ts';
 import type { Stored } from './stored-state.ts';
 
 /** Input of `nodeMachine`: the node's identity, configuration and persisted state. */
-export interface NodeInput {
-  readonly id: string;
-  /** Incarnation number, which increases with every start of this node. */
-  readonly incarnation: number;
-  /**
-   * Number of times that this process has restarted the node because a higher incarnation was
-   * reported.
-   */
-  readonly outbids: number;
-  /**
-   * Id of the node's store. A node that has lost its disk gets a new store id and counts as a
-   * different voter.
-   */
-  readonly store: string;
-  readonly district: string;
-  /**
-   * The cluster configuration to start with: the one in the store if there is one, otherwise the
-   * one in the district file.
-   */
-  readonly contract: Contract;
-  /** Timing parameters from the district file. */
-  readonly filed: Timing;
-  /** Oldest and newest protocol version that the node supports. */
-  readonly versions: readonly [number, number];
-  /** The features that the node announces (`protocol/district/log/features.ts`). Defaults to all. */
-  readonly features?: readonly string[];
-  /** Expected number of nodes at cluster bootstrap. */
-  readonly expect: number;
-  /** If `expect` is only a default, how long the bootstrap waits for a majority of it. */
-  readonly expectForMs?: number;
-  /** How many nodes must agree on a cluster that holds an application's state, and never merges. */
-  readonly founders?: number;
-  /** True if the node follows the cluster without becoming a member. */
-  readonly isObserver: boolean;
+export interface NodeInput extends MemberInput {
   readonly omitsHistory?: boolean;
   readonly intersection: Intersection | null;
   /** The description that the district has agreed on, if it differs from `intersection`. */
@@ -78,16 +45,6 @@ export interface NodeInput {
   /** True if the stored log has a flash or dark override that the cabinet must wait for. */
   readonly hasUnverifiedOrder?: boolean;
 }
-
-/** Such a cluster has no operator, so it has further rules that keep a leader. */
-export const isApplicationMember = ({ isObserver, intersection }: NodeInput): boolean =>
-  !isObserver && intersection === null;
-
-export const baseInput = ({ id, store, contract }: NodeInput) => ({
-  id,
-  store,
-  timing: contract.timing,
-});
 
 export const intersectionInput = ({ id, intersection }: NodeInput) => ({ id, intersection });
 

@@ -1,36 +1,21 @@
 /** The persisted state that a node loads from its store on start-up. */
 
-import type { Voter } from '../protocol/cluster/log-commands.ts';
-import type { ContractState } from '../protocol/cluster/timing-change.ts';
-import type { LogPosition } from './cluster/consensus/log.ts';
-import type { StoredLog } from './cluster/consensus/replica-state.ts';
-import type { StoredBallot } from './cluster/membership/genesis-ballot.ts';
+import type { StoredLog } from '../protocol/district/log/stored-log.ts';
 import type { StartupRecord } from './district/description/startup-status.ts';
 import type { Carried } from './district/merge/carried.ts';
 import type { StoredCountdowns } from './district/orders/countdowns.ts';
 import type { StoredOrders } from './district/orders/stored-orders.ts';
 import type { Followed } from './followed-commands.ts';
+import type { MemberStored } from './member-input.ts';
 
 /** All state that must survive a node restart. */
-export interface Stored extends StartupRecord {
-  readonly group: { readonly group: string; readonly voters: readonly Voter[] } | null;
-  readonly ballot: StoredBallot | null;
+export interface Stored extends Omit<MemberStored, 'loss'>, StartupRecord {
   /**
    * The name of the node's cluster. It is stored once the node has been a member long enough for
    * all greens granted by any previous cluster to have expired.
    */
   readonly settled: { readonly group: string } | null;
-  /**
-   * The latest cluster configuration known to this node, or null if the cluster has never changed
-   * its configuration.
-   */
-  readonly contract: { readonly group: string; readonly contract: ContractState } | null;
-  readonly vote: { readonly term: number; readonly votedFor: string | null };
   readonly log: StoredLog;
-  /** True if the store is a copy, which may lack votes and entries that the original has confirmed. */
-  readonly isCopy?: boolean;
-  /** The last entry that the node knew to be committed, if its host records that. */
-  readonly commit?: LogPosition | undefined;
   /** The remaining durations of the timed operator overrides. */
   readonly orders?: StoredCountdowns;
   readonly carried?: Carried;

@@ -12,21 +12,21 @@ import {
   setup,
 } from 'xstate';
 import type { BusEvent } from '../protocol/district/events/event.ts';
-import type { NodeInput } from './node-input.ts';
+import type { MemberInput } from './member-input.ts';
 
 export type ChildMachines = Readonly<Record<string, AnyStateMachine>>;
 
-export interface Child<Machine extends AnyStateMachine = AnyStateMachine> {
-  readonly machine: Machine;
-  readonly input: (node: NodeInput) => unknown;
+interface Child<Input> {
+  readonly machine: AnyStateMachine;
+  readonly input: (node: Input) => unknown;
 }
-type Children = Readonly<Record<string, Child>>;
+type Children<Input = never> = Readonly<Record<string, Child<Input>>>;
 
 /** Pairs a child machine with the function that derives its input from that of the supervisor. */
 export const child = <Machine extends AnyStateMachine>(
   machine: Machine,
-  input: (node: NodeInput) => InputFrom<Machine>,
-): Child<Machine> => ({ machine, input });
+  input: (node: MemberInput) => InputFrom<Machine>,
+) => ({ machine, input });
 
 export type MachinesOf<Table extends Children> = {
   readonly [Name in keyof Table]: Table[Name]['machine'];
@@ -41,7 +41,7 @@ export const machinesOf = <Table extends Children>(children: Table) =>
  * Creates a placeholder for an effect actor. It throws on start, so that a missing effect is never
  * silently ignored.
  */
-const createMissingEffect = <Input = NonReducibleUnknown>(name: string) =>
+export const createMissingEffect = <Input = NonReducibleUnknown>(name: string) =>
   fromCallback<BusEvent, Input>(() => {
     throw new Error(`the effect ${name} is not provided`);
   });
@@ -55,21 +55,37 @@ const reasonOf = (event: { readonly type: string }): string => {
   return reason ?? (error instanceof Error ? (error.stack ?? error.message) : String(error));
 };
 
-export const effects = {
+const createEffects = <Input>() => ({
   bus: createMissingEffect('bus'),
   clock: createMissingEffect('clock'),
   storage: createMissingEffect('storage'),
-  wire: createMissingEffect<NodeInput>('wire'),
-  lamps: createMissingEffect<NodeInput>('lamps'),
-  sensors: createMissingEffect<NodeInput>('sensors'),
-};
+  wire: createMissingEffect<Input>('wire'),
+});
+export type Effects<Input> = ReturnType<typeof createEffects<Input>>;
+
+/** Further effect actors, which receive the supervisor's input. */
+interface Devices {
+  /** These start before the machines that command them. */
+  readonly outputs?: Readonly<Record<string, AnyActorLogic>>;
+  /** These start after the machines that consume their events. */
+  readonly inputs?: Readonly<Record<string, AnyActorLogic>>;
+}
+
+const invokeWithInput = (name: string) => ({
+  src: name,
+  systemId: name,
+  input: ({ context }: { context: object }) => context,
+});
 
 /** Creates a supervisor that starts `children` in their order, each with its name as its id. */
-export const createSupervisor = (children: Children) =>
+export const createSupervisor = <Input extends MemberInput>(
+  children: Children<Input>,
+  { outputs = {}, inputs = {} }: Devices = {},
+) =>
   setup({
     types: {} as {
-      input: NodeInput;
-      context: NodeInput;
+      input: Input;
+      context: Input;
       events: { type: 'node.failed'; reason: string } | { type: 'node.stop' };
       emitted: { type: 'node.failed'; reason: string };
     },
@@ -79,7 +95,10 @@ export const createSupervisor = (children: Children) =>
         reason: reasonOf(event),
       })),
     },
-    actors: { ...machinesOf(children), ...effects } as Record<string, AnyActorLogic>,
+    actors: { ...machinesOf(children), ...createEffects(), ...outputs, ...inputs } as Record<
+      string,
+      AnyActorLogic
+    >,
   }).createMachine({
     id: 'node',
     description: 'Supervises the machines and effect actors of one node.',
@@ -94,17 +113,16 @@ export const createSupervisor = (children: Children) =>
           { src: 'bus', systemId: 'bus' },
           { src: 'clock', systemId: 'clock' },
           { src: 'storage', systemId: 'storage' },
-          { src: 'lamps', systemId: 'lamps', input: ({ context }) => context },
+          ...Object.keys(outputs).map(invokeWithInput),
           ...Object.entries(children).map(([name, { input }]) => ({
             src: name,
             systemId: name,
-            input: ({ context }: { context: NodeInput }) => input(context),
+            input: ({ context }: { context: Input }) => input(context),
           })),
-          // The sensors start after every machine that consumes their readings.
-          { src: 'sensors', systemId: 'sensors', input: ({ context }) => context },
+          ...Object.keys(inputs).map(invokeWithInput),
           // The network actor (`wire`) starts last, because it begins delivering messages
           // immediately.
-          { src: 'wire', systemId: 'wire', input: ({ context }) => context },
+          invokeWithInput('wire'),
         ],
         on: {
           'xstate.error.actor.*': {
@@ -121,8 +139,8 @@ export const createSupervisor = (children: Children) =>
         },
       },
       /**
-       * The node sends no more lamp commands. The lamp driver finishes its current sequence in red
-       * and then plays its fallback cycle or flashes.
+       * The node sends nothing more. In a district, its lamp driver finishes the current sequence in
+       * red, and then plays its fallback cycle or flashes.
        */
       failSafe: {
         description: 'All child actors have stopped after a failure.',
@@ -139,4 +157,6 @@ export const createSupervisor = (children: Children) =>
     },
   });
 
-export type Supervisor = ReturnType<typeof createSupervisor>;
+export type Supervisor<Input extends MemberInput = MemberInput> = ReturnType<
+  typeof createSupervisor<Input>
+>;

@@ -96,11 +96,3 @@ export const EVENT_SCHEMAS = [
  */
 export const CLUSTER_IMPORTS =
   /^(machines\/(collections|cluster\/(consensus|keys|membership))\/|protocol\/(assert|digest|schema|typebox|cluster\/(timing|cluster-name|event|incarnation|key-records|log-commands|membership-messages|messages|reason-codes|requests|required-features|timing-change))\.ts$)/;
-
-/** The only modules through which `machines/cluster/` reaches the district. Its README names them. */
-export const DISTRICT_PORTS = [
-  'machines/district/orders/call-entries.ts',
-  'machines/district/replicated-state/apply-command.ts',
-  'machines/district/proposals/leader-rules.ts',
-  'machines/district/merge/transfer/transfer-commands.ts',
-];

@@ -16,7 +16,6 @@ import { findMachineFile } from '../xstate-tools/test-generator/command/machine-
 import {
   CLUSTER_IMPORTS,
   CLUSTER_MACHINES,
-  DISTRICT_PORTS,
   EVENT_SCHEMAS,
   LAYERS,
   PORTABLE_XSTATE_TOOLS,
@@ -91,14 +90,12 @@ describe('the layers', () => {
     expect([...reached].filter((file) => !CLUSTER_IMPORTS.test(file))).toEqual([]);
   });
 
-  test('let the cluster reach the district only through the modules that its README names', () => {
+  test('let the cluster import no other machines', () => {
     const outside = imports.filter(
       ({ from, to }) =>
         from.startsWith('machines/cluster/') && /^machines\/(?!cluster|collections)/.test(to),
     );
-    expect(new Set(outside.map(({ to }) => to))).toEqual(new Set(DISTRICT_PORTS));
-    const guide = readSource('machines/cluster/README.md', '').text;
-    expect(DISTRICT_PORTS.filter((path) => !guide.includes(`\`${path}\``))).toEqual([]);
+    expect(outside).toEqual([]);
   });
 
   test('import `machines/signals/` from no other folder of machines, except in node.ts', () => {

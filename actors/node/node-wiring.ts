@@ -2,11 +2,13 @@
  * Creates a node's actor system: the supervisor machine, its child machines, the I/O actors (clock,
  * storage, lamps, sensors, network) and the event bus that connects them.
  */
+
 import { type Actor, createActor } from 'xstate';
 import { lastIndexOf } from '../../machines/cluster/consensus/log.ts';
 import { tentativeState } from '../../machines/cluster/consensus/replica-state.ts';
 import { storeStatusOf } from '../../machines/district/description/startup.ts';
-import { isApplicationMember, type NodeInput } from '../../machines/node-input.ts';
+import { districtStateMachine } from '../../machines/district/state-machine.ts';
+import type { NodeInput } from '../../machines/node-input.ts';
 import type { ChildMachines } from '../../machines/supervisor.ts';
 import { ALL } from '../../protocol/cluster/requests.ts';
 import { digestOf } from '../../protocol/digest.ts';
@@ -211,12 +213,13 @@ export class NodeWiring {
         },
         getState: () => {
           const replica = getReplica();
-          return replica && tentativeState(replica);
+          return replica && tentativeState(districtStateMachine, replica);
         },
         isRetired: this.isRetired,
-        ...(isApplicationMember(input) && {
-          describeLog: createLogDescriber(options.store, getReplica),
-        }),
+        ...(!input.isObserver &&
+          input.intersection === null && {
+            describeLog: createLogDescriber(options.store, getReplica),
+          }),
         deliver: (event) => (isTimeSensitive(event) ? sendTimeSensitive : send)(event, 'wire'),
         onFatalError: (reason) => this.supervisor.send({ type: 'node.failed', reason }),
         onError: this.logError,

@@ -3,6 +3,7 @@
 import type { RosterView } from '../../machines/cluster/alarms/watcher.ts';
 import { tentativeState, votersOf } from '../../machines/cluster/consensus/replica-state.ts';
 import { valueAt } from '../../machines/collections/immutable-map.ts';
+import { districtStateMachine } from '../../machines/district/state-machine.ts';
 import type { GetSnapshot } from '../../machines/node.ts';
 import type { Voter } from '../../protocol/cluster/log-commands.ts';
 import { listOutdatedNodes } from '../../protocol/district/log/features.ts';
@@ -16,7 +17,7 @@ export const readRosterView = (stateOf: GetSnapshot): RosterView<State> | undefi
   const voters = replica ? votersOf(replica).voters : [];
   if (!replica || !membership || voters.length === 0) return undefined;
   return {
-    state: tentativeState(replica),
+    state: tentativeState(districtStateMachine, replica),
     voters,
     liveStoreOf: (node) =>
       node === replica.id ? replica.store : valueAt(membership.view, node)?.store,

@@ -4,11 +4,11 @@
  */
 import { count, type TProperties, Type } from '../schema.ts';
 import { addressFields, command, digest, milliseconds, text } from './event-fields.ts';
-import { keyStatusSchema } from './key-records.ts';
+import { hashSchema, keyStatusSchema } from './key-records.ts';
 import { nameSchema, stateSchema, voterSchema } from './log-commands.ts';
 import { topologySchema } from './membership-messages.ts';
 import { leaderLossCodeSchema, suspicionCodeSchema } from './reason-codes.ts';
-import { localClockSchema } from './time-base.ts';
+import { localClockSchema, timeSourceSchema } from './time-base.ts';
 import { timingSchema } from './timing.ts';
 
 const peer = nameSchema;
@@ -324,6 +324,45 @@ export const facts = {
     isOwn: Type.Boolean(),
     local: Type.Optional(localClockSchema),
     isConfirmed: Type.Optional(Type.Boolean()),
+  }),
+
+  // Inputs that a node's own machines and devices may give to the cluster. Only a district does, and
+  // its journals have fixed their names.
+
+  /** The lamp driver rejects this node because it has accepted a newer incarnation (`by`). */
+  'lamps.outlived': Type.Object({ by: count }),
+  /** The log contains a newer incarnation (`by`) of this node. */
+  'holder.outlived': Type.Object({ by: count }),
+  /** The lamp driver has stored the key records with this digest. */
+  'lamps.keysStored': Type.Object({ digest: hashSchema }),
+  /**
+   * All right-of-way leases that this node may have held in a previous cluster have expired. The
+   * node may now confirm its membership to the current leader and use the leases that this leader
+   * grants.
+   */
+  'holder.settled': Type.Object({}),
+  /**
+   * The host clock and the majority time (`district`), each unless it is unset. `zoneChange`
+   * is a recent change of the UTC offset under this host's rules. Response to `clock.sampleRequested`.
+   */
+  'clock.sampled': Type.Object({
+    host: Type.Optional(localClockSchema),
+    district: Type.Optional(localClockSchema),
+    zoneChange: Type.Optional(Type.Object({ fromMs: milliseconds, toMs: milliseconds })),
+  }),
+  /**
+   * The node's time base has changed. `source` is `leader`, `carried` (from the last leader) or
+   * `host`. The cycles of the node's intersection count in its clock plus `offsetMs`, and those of
+   * the district's plan in its clock plus `planOffsetMs`. The former restart when its clock reaches
+   * `midnightMs`, unless they count in cluster time. A field is absent while it is unknown.
+   */
+  'timebase.changed': Type.Object({
+    source: timeSourceSchema,
+    local: Type.Optional(localClockSchema),
+    isConfirmed: Type.Optional(Type.Boolean()),
+    offsetMs: Type.Optional(milliseconds),
+    midnightMs: Type.Optional(milliseconds),
+    planOffsetMs: Type.Optional(milliseconds),
   }),
 } as const;
 

@@ -9,7 +9,7 @@ import type { OpenLamps } from '../../actors/district/io/lamps.ts';
 import type { GreenwaveNode } from '../../actors/district/node/node.ts';
 import type { Store, StoreOrigin } from '../../actors/io/storage.ts';
 import { createMember } from '../../actors/node/member.ts';
-import { replayLog } from '../../machines/cluster/consensus/stored-log.ts';
+import { replayLog } from '../../machines/district/replicated-state/log-replay.ts';
 import { ConfigError } from '../../protocol/assert.ts';
 import {
   type Discovery,

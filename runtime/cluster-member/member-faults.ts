@@ -46,7 +46,7 @@ const omitExplainedLinks = (alarms: readonly Alarm[]): readonly Alarm[] =>
 /** Returns how many members must found a replicated actor's cluster, if this one has none yet. */
 const countAwaitedFounders = (getSnapshot: Node['getSnapshot']): number | undefined => {
   const genesis = getSnapshot('genesis')?.context;
-  const isReplicated = getSnapshot('merge')?.context.neverMerges;
+  const isReplicated = getSnapshot('genesis')?.context.voterPolicy?.bothOfTwoVote;
   return isReplicated && genesis?.group === '' ? genesis.voterPolicy?.foundersMin : undefined;
 };
 
@@ -73,7 +73,7 @@ export const describeLeaderless = (
   const lacksMajority = missing.length > 0 && 2 * missing.length >= voters.length;
   // A node raises the alarm only once it has a cluster.
   const reason = leaderless?.reason ?? 'check the network, then the other members';
-  const isReplicated = getSnapshot('merge')?.context.neverMerges;
+  const isReplicated = getSnapshot('genesis')?.context.voterPolicy?.bothOfTwoVote;
   const founders = countAwaitedFounders(getSnapshot);
   const sentences = [
     `${id} has had no leader for ${Math.floor((now - sinceAt) / 1000)} s: ${reason}`,

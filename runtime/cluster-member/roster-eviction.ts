@@ -5,10 +5,12 @@
  * A dismissal does not record the store, unlike a retirement, so the member can return with it. The
  * room is made in advance, because a node does not retry after a refusal.
  */
+
 import type { Clock } from '../../actors/bus/clock.ts';
 import { readRosterView } from '../../actors/node/roster-view.ts';
 import { tentativeState } from '../../machines/cluster/consensus/replica-state.ts';
 import { valueAt } from '../../machines/collections/immutable-map.ts';
+import { districtStateMachine } from '../../machines/district/state-machine.ts';
 import { MEMBERS_MAX, type Voter } from '../../protocol/cluster/log-commands.ts';
 import type { Emitted } from '../../protocol/district/events/event.ts';
 import { readReplica } from '../departure/cluster-view.ts';
@@ -40,7 +42,11 @@ export const createEvictionListener = (node: Proposer, clock: Pick<Clock, 'setTi
     if (isDue || (type !== 'replica.appended' && type !== 'membership.left')) return;
     // A replicated actor appends too often for a timer each time.
     const replica = readReplica(node.getSnapshot);
-    if (!replica || tentativeState(replica).members.length + FREE_PLACES <= MEMBERS_MAX) return;
+    if (
+      !replica ||
+      tentativeState(districtStateMachine, replica).members.length + FREE_PLACES <= MEMBERS_MAX
+    )
+      return;
     isDue = true;
     // Deferred until the bus is idle, so that each decision sees the previous one in the log.
     clock.setTimeout(() => {

@@ -1,8 +1,8 @@
 /** Reads what an ad hoc node or an application's member knows about its cluster. */
 import type { GreenwaveNode } from '../../actors/district/node/node.ts';
 import { readRosterView } from '../../actors/node/roster-view.ts';
-import type { Replica } from '../../machines/cluster/consensus/replica-state.ts';
 import type { ClusterView } from '../../machines/cluster/member-lifecycle/departure.ts';
+import type { Replica } from '../../machines/district/state-machine.ts';
 import type { Voter } from '../../protocol/cluster/log-commands.ts';
 import { isRetired } from '../../protocol/cluster/roster.ts';
 

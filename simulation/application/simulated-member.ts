@@ -1,10 +1,12 @@
 /** Connects the real code of an application's member to a simulated event loop, disk and network. */
+
 import { createMember } from '../../actors/node/member.ts';
 import type { MemberHost } from '../../actors/node/member-host.ts';
+import type { memberMachines } from '../../machines/member.ts';
 import type { MessageAuthenticator } from '../../protocol/cluster/message-authentication.ts';
 import { withoutEchoes } from '../../transport/echo-filter.ts';
 import type { Transport } from '../../transport/transport.ts';
-import { compiledNodeMachines } from '../../xstate-tools/compiler/compiled-copies.ts';
+import { compiledMemberMachines } from '../../xstate-tools/compiler/compiled-copies.ts';
 import { decodeOnce } from '../district/decode-cache.ts';
 import type { Disk } from '../district/simulated-disk.ts';
 import type { EventLoop } from '../district/simulated-host.ts';
@@ -22,6 +24,7 @@ interface Parts {
   /** False for a member whose store is in memory. */
   readonly hasData: boolean;
   readonly seal?: MessageAuthenticator | undefined;
+  readonly machines?: typeof memberMachines;
 }
 
 export const createMemberHost = ({
@@ -55,7 +58,7 @@ export const createMemberHost = ({
     createNode: ({ suspension: _, ...options }) =>
       createMember(
         { ...options, transport: withoutEchoes(transport), wall, decode: decodeOnce, seal },
-        compiledNodeMachines(),
+        parts.machines ?? compiledMemberMachines(),
       ),
   };
 };

@@ -3,7 +3,7 @@
  * entries must never change, so they are retained for the whole run.
  */
 import type { Log } from '../../machines/cluster/consensus/log.ts';
-import type { Replica } from '../../machines/cluster/consensus/replica-state.ts';
+import type { Replica } from '../../machines/district/state-machine.ts';
 import type { Voter } from '../../protocol/cluster/log-commands.ts';
 
 /** The part of a running node's state that the invariant checker reads. */

@@ -9,7 +9,7 @@
  * never shows green or amber to conflicting signal groups.
  */
 
-import type { Replica } from '../../machines/cluster/consensus/replica-state.ts';
+import type { Replica } from '../../machines/district/state-machine.ts';
 import {
   createSafetyChecker,
   type LampObservation,

@@ -38,10 +38,10 @@
  * not elapsed is one in which that request is never delivered.
  */
 import type { Context as Election } from '../../machines/cluster/consensus/election.ts';
-import type { Replica } from '../../machines/cluster/consensus/replica-state.ts';
 import type { Context as Detector } from '../../machines/cluster/membership/detector.ts';
 import type { Context as Genesis } from '../../machines/cluster/membership/genesis.ts';
 import { compareBallots } from '../../machines/cluster/membership/genesis-ballot.ts';
+import type { Replica } from '../../machines/district/state-machine.ts';
 import type { Write } from '../../protocol/cluster/requests.ts';
 
 export type Normalise = (context: unknown, options: NormaliseOptions) => object;

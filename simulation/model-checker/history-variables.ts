@@ -4,7 +4,7 @@
  * Ongaro's TLA+ specification of Raft does the same with the auxiliary variables `elections` and
  * `allLogs`.
  */
-import type { Replica } from '../../machines/cluster/consensus/replica-state.ts';
+import type { Replica } from '../../machines/district/state-machine.ts';
 import { canonicalText } from '../../protocol/canonical-text.ts';
 import type { BusEvent } from '../../protocol/district/events/event.ts';
 import type { NodeView } from './node-model.ts';

@@ -2,8 +2,10 @@
  * An operator's session with one cluster. Like the real commands, it joins as an observer, builds
  * each command from the observer's state, and submits it with the operator's key.
  */
+
 import { COMMIT_TIMEOUT_MS, type CommandOutcome } from '../../actors/requests/command-submitter.ts';
 import { tentativeState } from '../../machines/cluster/consensus/replica-state.ts';
+import { districtStateMachine } from '../../machines/district/state-machine.ts';
 import { buildPlan } from '../../machines/signals/coordination/plan-builder.ts';
 import { assert } from '../../protocol/assert.ts';
 import type { MessageAuthenticator } from '../../protocol/cluster/message-authentication.ts';
@@ -224,7 +226,7 @@ export class Operator {
   #readState(): State {
     const replica = this.#observer.observed.replica();
     assert(replica, 'the observer has joined');
-    return tentativeState(replica);
+    return tentativeState(districtStateMachine, replica);
   }
 
   /** Submits a command, and waits until the nodes have stored it. Every command passes here. */

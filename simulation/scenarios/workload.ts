@@ -3,7 +3,7 @@
  * ensures that commits and reads occur during every fault.
  */
 
-import type { Replica } from '../../machines/cluster/consensus/replica-state.ts';
+import type { Replica } from '../../machines/district/state-machine.ts';
 import { buildPlan } from '../../machines/signals/coordination/plan-builder.ts';
 import { checkPlan } from '../../protocol/district/check-intersection.ts';
 import { createAdoptCommand } from '../../protocol/district/log/free-plans.ts';

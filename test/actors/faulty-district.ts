@@ -4,7 +4,7 @@ import type { GreenwaveNode } from '../../actors/district/node/node.ts';
 import { type Store, volatileStore } from '../../actors/io/storage.ts';
 import { readQuorumStatus } from '../../actors/node/roster-view.ts';
 import type { CommandOutcome } from '../../actors/requests/command-submitter.ts';
-import type { Replica } from '../../machines/cluster/consensus/replica-state.ts';
+import type { Replica } from '../../machines/district/state-machine.ts';
 import type { Command } from '../../protocol/district/log/log-commands.ts';
 import { formatVoters } from '../../protocol/quorum-status.ts';
 import { type RetainedStore, retainStore } from '../../runtime/store/retained-store.ts';

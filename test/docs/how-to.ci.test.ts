@@ -7,7 +7,7 @@ import { cpSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import type { Replica } from '../../machines/cluster/consensus/replica-state.ts';
+import type { Replica } from '../../machines/district/state-machine.ts';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { createSimulation } from '../../simulation/district/simulation.ts';

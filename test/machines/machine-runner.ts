@@ -12,7 +12,7 @@ import {
   type SnapshotFrom,
   transition,
 } from 'xstate';
-import type { Only } from '../../protocol/cluster/event.ts';
+import type { Emitted as ClusterEmitted, Only } from '../../protocol/cluster/event.ts';
 import type { Contract } from '../../protocol/cluster/timing.ts';
 import { discoveryDefault, lan } from '../../protocol/cluster/timing.ts';
 import type { Emitted } from '../../protocol/district/events/event.ts';
@@ -168,7 +168,7 @@ export const only = <T extends Emitted['type']>(
 ): Only<Emitted, T>[] => emitted.filter((event): event is Only<Emitted, T> => event.type === type);
 
 /** Returns the types of the emitted events. For `wire.send`, returns the message type instead. */
-export const typesOf = (emitted: readonly Emitted[]): string[] =>
+export const typesOf = (emitted: readonly (Emitted | ClusterEmitted)[]): string[] =>
   emitted.map((event) => (event.type === 'wire.send' ? event.message.type : event.type));
 
 export const contract = (): Contract => ({ timing: lan(), discovery: discoveryDefault });

@@ -3,8 +3,8 @@
  * its members, is handed over whole in a merge.
  */
 import { expect, test } from 'vitest';
-import { replayLog } from '../../machines/cluster/consensus/stored-log.ts';
 import { operatorPlanOf } from '../../machines/district/commands/plan-ids.ts';
+import { replayLog } from '../../machines/district/replicated-state/log-replay.ts';
 import { intersectionsOf } from '../../protocol/district/log/roster.ts';
 import { readDistrict } from '../../runtime/district/files/district-file.ts';
 import { createSimulation } from '../../simulation/district/simulation.ts';

@@ -1,6 +1,6 @@
 /** Starts all nodes of a simulated district on the records of the stores that releases have written. */
 import { expect, test } from 'vitest';
-import { replayLog } from '../../machines/cluster/consensus/stored-log.ts';
+import { replayLog } from '../../machines/district/replicated-state/log-replay.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import { NODE_FEATURES } from '../../protocol/district/log/features.ts';
 import { buildRetireCommand } from '../../protocol/district/log/roster.ts';

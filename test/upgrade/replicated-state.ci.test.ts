@@ -4,8 +4,8 @@
  */
 import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
-import type { Replica } from '../../machines/cluster/consensus/replica-state.ts';
 import { digestDisplacedOrders } from '../../machines/district/proposals/derived-commands.ts';
+import type { Replica } from '../../machines/district/state-machine.ts';
 import type { Context as Phases } from '../../machines/signals/signal-control/phases-context.ts';
 import type { Command } from '../../protocol/district/log/log-commands.ts';
 import { createNode } from '../../runtime/district/create-node.ts';

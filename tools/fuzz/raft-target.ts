@@ -6,15 +6,15 @@
 import { type AnyActorRef, createActor, type EventObject, SimulatedClock } from 'xstate';
 import { createQueue } from '../../actors/bus/bus.ts';
 import { electionMachine } from '../../machines/cluster/consensus/election.ts';
-import { replicaMachine } from '../../machines/cluster/consensus/replica.ts';
-import type { StoredLog } from '../../machines/cluster/consensus/replica-state.ts';
 import { applyLogWrite } from '../../machines/cluster/consensus/stored-log.ts';
 import { initialState } from '../../machines/district/replicated-state/apply-command.ts';
+import { replicaMachine } from '../../machines/district/replicated-state/replica.ts';
 import type { Write } from '../../protocol/cluster/requests.ts';
 import { lan } from '../../protocol/cluster/timing.ts';
 import type { Emitted } from '../../protocol/district/events/event.ts';
 import type { Message } from '../../protocol/district/events/messages.ts';
 import type { Entry } from '../../protocol/district/log/log-commands.ts';
+import type { StoredLog } from '../../protocol/district/log/stored-log.ts';
 import { createRandom } from './byte-mutator.ts';
 import type { FuzzTarget } from './fuzz-target.ts';
 

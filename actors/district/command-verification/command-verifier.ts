@@ -20,14 +20,14 @@
  * times, so their states would differ.
  */
 
-import { replayLog } from '../../../machines/cluster/consensus/stored-log.ts';
+import { isSuperseded } from '../../../machines/cluster/consensus/stored-log.ts';
 import type { Findings } from '../../../machines/district/alarms/watcher.ts';
 import { isLampOrder, withOrders } from '../../../machines/district/commands/overrides.ts';
 import type { AgreedDescription } from '../../../machines/district/description/description-choice.ts';
 import { findOrdersAhead } from '../../../machines/district/merge/carried.ts';
 import { type Backlog, isStillInForce } from '../../../machines/district/orders/missed-orders.ts';
 import type { StoredOrders } from '../../../machines/district/orders/stored-orders.ts';
-import { isSuperseded } from '../../../machines/district/replicated-state/log-replay.ts';
+import { replayLog } from '../../../machines/district/replicated-state/log-replay.ts';
 import type { Followed } from '../../../machines/followed-commands.ts';
 import type { Stored } from '../../../machines/stored-state.ts';
 import type { Write } from '../../../protocol/cluster/requests.ts';

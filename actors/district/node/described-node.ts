@@ -21,6 +21,7 @@ import {
 import { hasLog } from '../../../machines/district/description/startup-status.ts';
 import { pendingCarried } from '../../../machines/district/merge/carried.ts';
 import { saveCountdowns } from '../../../machines/district/orders/countdowns.ts';
+import { districtStateMachine } from '../../../machines/district/state-machine.ts';
 import { assert } from '../../../protocol/assert.ts';
 import { canonicalJson, digestOf } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
@@ -129,7 +130,7 @@ const answerStartingPeers = (wiring: NodeWiring, { seal, store }: ResolvedNodeOp
       return;
     }
     const replica = snapshot.context;
-    const state = tentativeState(replica);
+    const state = tentativeState(districtStateMachine, replica);
     // A node that has joined but has no log yet would report every intersection as unknown.
     if (state.voters.length === 0) return;
     const log = { state, index: lastIndexOf(replica.log), term: lastTermOf(replica.log) };

@@ -8,13 +8,14 @@
  * comes only from the disk. An override from another cluster than the store's has no such position,
  * and nothing could ever end it. The node then keeps running as it is.
  */
+
+import type { LogPosition } from '../../../machines/cluster/consensus/log.ts';
 import { termAt } from '../../../machines/cluster/consensus/log.ts';
 import { identifyOrder, withSuspended } from '../../../machines/district/commands/overrides.ts';
 import { findOrdersAhead } from '../../../machines/district/merge/carried.ts';
 import { saveCountdowns } from '../../../machines/district/orders/countdowns.ts';
 import type { Context as Orders } from '../../../machines/district/orders/orders.ts';
 import { pendingAdded, recoverOrders } from '../../../machines/district/orders/stored-orders.ts';
-import type { LogPosition } from '../../../machines/district/replicated-state/log-replay.ts';
 import type { Followed } from '../../../machines/followed-commands.ts';
 import type { Stored } from '../../../machines/stored-state.ts';
 import type { Batch, Store } from '../../io/storage.ts';

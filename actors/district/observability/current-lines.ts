@@ -1,9 +1,10 @@
 /** Describes a node's current state as journal lines, for a reader that missed the earlier ones. */
-import type { Replica } from '../../../machines/cluster/consensus/replica-state.ts';
+
 import type { Context as Detector } from '../../../machines/cluster/membership/detector.ts';
 import type { Context as Membership } from '../../../machines/cluster/membership/membership.ts';
 import { phiAfter } from '../../../machines/cluster/membership/phi-accrual.ts';
 import { intervalStatsOf } from '../../../machines/cluster/membership/suspicion.ts';
+import type { Replica } from '../../../machines/district/state-machine.ts';
 import type { Context as Timebase } from '../../../machines/district/time-base/timebase.ts';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { Fact } from '../../../protocol/district/events/event.ts';

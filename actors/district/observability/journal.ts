@@ -4,7 +4,7 @@
  * events per transition.
  */
 import type { AnyActorRef } from 'xstate';
-import type { Replica } from '../../../machines/cluster/consensus/replica-state.ts';
+import type { Replica } from '../../../machines/district/state-machine.ts';
 import { messageId } from '../../../protocol/cluster/codec.ts';
 import { withoutState } from '../../../protocol/cluster/event.ts';
 import { ALL } from '../../../protocol/cluster/requests.ts';

@@ -1,6 +1,6 @@
 /** Describes the end of a node's log for the journal, with the operators' uncommitted commands. */
 import { lastIndexOf } from '../../../machines/cluster/consensus/log.ts';
-import type { Replica } from '../../../machines/cluster/consensus/replica-state.ts';
+import type { Replica } from '../../../machines/district/state-machine.ts';
 import { requestIdOf } from '../../../protocol/cluster/log-commands.ts';
 import type { LogTail } from '../../../protocol/district/journal/journal.ts';
 import {

@@ -1,5 +1,6 @@
 /** Applies the commands of the cluster itself: those for its voters, roster, contract and merges. */
 
+import type { FactOf } from '../../../protocol/cluster/event.ts';
 import {
   CLUSTERS_MAX,
   type ClusterCommand,
@@ -12,7 +13,7 @@ import {
 import { ROSTER_DIFFERS } from '../../../protocol/cluster/refusal-codes.ts';
 import { byNode, isRetired } from '../../../protocol/cluster/roster.ts';
 import { createLruCache } from '../../collections/lru-cache.ts';
-import type { Refusal } from '../state-machine.ts';
+import { applyEntry, type Refusal } from '../state-machine.ts';
 import {
   applyPrepare,
   applyReady,
@@ -120,3 +121,12 @@ export const applyClusterCommand = <S extends State>(state: S, command: Command)
   const isRetiredNode = command.kind === 'district.admit' && isRetired(state, command);
   return { problems, ...(isRetiredNode && { code: ROSTER_DIFFERS }) };
 };
+
+/** Returns the state after an event of the replica. Without its `state`, only the cluster's part is known. */
+export const readState = (
+  before: State,
+  event: FactOf<'replica.committed' | 'replica.restored'>,
+): State =>
+  event.type === 'replica.restored'
+    ? event.state
+    : (event.state ?? applyEntry({ apply: applyClusterCommand }, before, event.command));

@@ -10,11 +10,10 @@ import {
   CHUNK_CHARS_MAX,
   PREPARE_ENTRIES_MAX,
 } from '../../../protocol/cluster/consensus-messages.ts';
+import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
+import type { Send } from '../../../protocol/cluster/requests.ts';
 import { ALL } from '../../../protocol/cluster/requests.ts';
-import type { InboundMessageOf } from '../../../protocol/district/events/event.ts';
-import type { Send } from '../../../protocol/district/events/requests.ts';
-import type { State } from '../../../protocol/district/log/log-commands.ts';
-import { describeBacklog } from '../../district/proposals/leader-rules.ts';
+import type { StateMachine } from '../state-machine.ts';
 import { entriesAfter, lastIndexOf, termAt } from './log.ts';
 import { buildAppendMessage, followerOf } from './replica-leader.ts';
 import {
@@ -48,7 +47,12 @@ export const resendUncommitted = (replica: Replica): Step => {
  * Returns the message with the next entries after `index`, or undefined if the peer needs a snapshot
  * because they have been compacted.
  */
-const buildResend = (replica: Replica, peer: string, index: number): Send | undefined => {
+const buildResend = (
+  stateMachine: StateMachine,
+  replica: Replica,
+  peer: string,
+  index: number,
+): Send | undefined => {
   const { log, commit, state, sent } = replica;
   if (termAt(log, index) === undefined) return undefined;
   const committed = entriesAfter(
@@ -57,27 +61,39 @@ const buildResend = (replica: Replica, peer: string, index: number): Send | unde
     Math.min(PREPARE_ENTRIES_MAX, Math.max(0, commit - index)),
   );
   const message = buildAppendMessage(replica, index, CATCH_UP_CHARS);
-  const hint = describeBacklog(state, peer, committed.slice(0, message.entries.length));
+  const missed = committed.slice(0, message.entries.length);
+  const ordersInForce = stateMachine.describeBacklog?.(state, peer, missed);
+  const hint = ordersInForce && { ordersInForce };
   const more = index + message.entries.length < sent && { hasMore: true };
   return { type: 'wire.send', to: peer, message: { ...message, ...hint, ...more } };
 };
 
 /** Responds to a peer's request for the entries after `index`, with those or with a snapshot. */
-export const resendAfter = (replica: Replica, peer: string, request: CatchUpRequest): Step => {
+export const resendAfter = (
+  stateMachine: StateMachine,
+  replica: Replica,
+  peer: string,
+  request: CatchUpRequest,
+): Step => {
   const { index } = request;
   if (index > lastIndexOf(replica.log)) return { next: replica, emits: [] };
-  const resend = buildResend(replica, peer, index);
+  const resend = buildResend(stateMachine, replica, peer, index);
   return resend
     ? { next: replica, emits: [resend] }
-    : sendChunk(replica, peer, { ...request, index: 0, offset: 0 });
+    : sendChunk(stateMachine, replica, peer, { ...request, index: 0, offset: 0 });
 };
 
 /**
  * Resends entries without a request. It starts no snapshot, because the follower may be fetching one
  * already. If it is not, the leader's heartbeat makes it ask.
  */
-const resendUnasked = (replica: Replica, peer: string, index: number): Step => {
-  const resend = buildResend(replica, peer, index);
+const resendUnasked = (
+  stateMachine: StateMachine,
+  replica: Replica,
+  peer: string,
+  index: number,
+): Step => {
+  const resend = buildResend(stateMachine, replica, peer, index);
   return { next: replica, emits: resend ? [resend] : [] };
 };
 
@@ -91,6 +107,7 @@ const resendUnasked = (replica: Replica, peer: string, index: number): Step => {
  *   append at its last index, so that the follower reports the lost entries.
  */
 export const handleFollowerHeartbeat = (
+  stateMachine: StateMachine,
   replica: Replica,
   { from, term, leader, index, store, commit: committed }: InboundMessageOf<'detector.beat'>,
 ): Step => {
@@ -107,25 +124,28 @@ export const handleFollowerHeartbeat = (
   const { sent, commit } = replica;
   if (hasIndexChanged) {
     const last = lastIndexOf(replica.log);
-    return committed > last ? resendAfter(next, from, { index: last }) : { next, emits: [] };
+    return committed > last
+      ? resendAfter(stateMachine, next, from, { index: last })
+      : { next, emits: [] };
   }
   const isVoter = votersOf(next).voters.some(
     (voter) => voter.node === from && voter.store === store,
   );
   // A learner with an empty log has no state yet, and accepts no entries before its snapshot.
   if (index < sent)
-    return index > 0 || isVoter ? resendUnasked(next, from, index) : { next, emits: [] };
+    return index > 0 || isVoter
+      ? resendUnasked(stateMachine, next, from, index)
+      : { next, emits: [] };
   // Learners never acknowledge, because they do not count towards the quorum.
   const isAckMissing = isVoter && follower.match < sent && commit < sent;
-  return isAckMissing ? resendAfter(next, from, { index: commit }) : { next, emits: [] };
+  return isAckMissing
+    ? resendAfter(stateMachine, next, from, { index: commit })
+    : { next, emits: [] };
 };
-
-/** A full history is most of the state, and few operator commands read it. */
-export const serialiseState = (state: State, { omitsHistory = false }): string =>
-  JSON.stringify(omitsHistory ? { ...state, history: undefined } : state);
 
 /** Returns the replica with a snapshot for a request, which is the requested one if that is kept. */
 const selectSnapshot = (
+  stateMachine: StateMachine,
   replica: Replica,
   { index, omitsHistory = false }: CatchUpRequest,
 ): [Replica, SerialisedSnapshot] => {
@@ -140,7 +160,7 @@ const selectSnapshot = (
   const snapshot = {
     index: commit,
     term,
-    text: serialiseState(state, { omitsHistory }),
+    text: stateMachine.writeSnapshot?.(state, { omitsHistory }) ?? JSON.stringify(state),
     ...(omitsHistory && { omitsHistory }),
   };
   const earlier = kept.slice(0, EARLIER_SNAPSHOTS_MAX);
@@ -152,12 +172,13 @@ const selectSnapshot = (
  * restarts the transfer.
  */
 export const sendChunk = (
+  stateMachine: StateMachine,
   replica: Replica,
   peer: string,
   request: CatchUpRequest & { readonly offset: number; readonly chars?: number },
 ): Step => {
   const { index, offset, chars = 0 } = request;
-  const [next, snapshot] = selectSnapshot(replica, request);
+  const [next, snapshot] = selectSnapshot(stateMachine, replica, request);
   const start = index === snapshot.index ? offset : 0;
   const length = Math.min(Math.max(chars, CATCH_UP_CHARS), CHUNK_CHARS_MAX);
   return {

@@ -40,15 +40,14 @@
  * keep their original duration.
  */
 import { assertEvent, assign, emit, enqueueActions, not, setup } from 'xstate';
-import type { Only } from '../../../protocol/cluster/event.ts';
+import type { Emitted, Fact, FactOf, Only } from '../../../protocol/cluster/event.ts';
+import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import { findUnreadyMembers } from '../../../protocol/cluster/roster.ts';
 import type { Timing } from '../../../protocol/cluster/timing.ts';
 import { type ContractState, listTimingChanges } from '../../../protocol/cluster/timing-change.ts';
 import { digestOf } from '../../../protocol/digest.ts';
-import type { Emitted, Fact, FactOf } from '../../../protocol/district/events/event.ts';
-import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import { type Pairs, valueAt, withoutPair, withPair } from '../../collections/immutable-map.ts';
-import { applyEventToState, initialState } from '../../district/replicated-state/apply-command.ts';
+import { createInitialState, readState } from '../commands/cluster-commands.ts';
 
 export interface ContractInput {
   readonly id: string;
@@ -185,7 +184,7 @@ export const contractMachine = setup({
     }),
     applyEntry: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, ['replica.committed', 'replica.restored']);
-      const state = applyEventToState(context.state, event);
+      const state = readState(context.state, event);
       if (state === context.state) return;
       enqueue.assign({ state });
       const { contract } = state;
@@ -238,7 +237,7 @@ export const contractMachine = setup({
   context: ({ input: { agreed, ...input } }) => ({
     ...input,
     group: '',
-    state: initialState([]),
+    state: createInitialState([]),
     latestContract: agreed,
     peers: [],
     ticket: 0,

@@ -1,5 +1,6 @@
 /** The events, delays, guards and actions of the statechart in `election.ts`. */
 import { and, assertEvent, assign, enqueueActions, setup } from 'xstate';
+import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import {
   isSuccession,
@@ -8,7 +9,6 @@ import {
 } from '../../../protocol/cluster/reason-codes.ts';
 import { ALL } from '../../../protocol/cluster/requests.ts';
 import type { Timing } from '../../../protocol/cluster/timing.ts';
-import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/district/events/event.ts';
 import { assertVote } from './invariants.ts';
 import {
   buildVoteResponse,

@@ -21,15 +21,17 @@
  */
 
 import { and, assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
+import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
+import type { ClusterCommand, State } from '../../../protocol/cluster/log-commands.ts';
 import { VOTERS_MAX, type Voter } from '../../../protocol/cluster/log-commands.ts';
 import { isRetired, isSameVoter, VOLATILE_STORE } from '../../../protocol/cluster/roster.ts';
 import type { Timing } from '../../../protocol/cluster/timing.ts';
-import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/district/events/event.ts';
-import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import { type Pairs, valueAt, withoutPair, withPair } from '../../collections/immutable-map.ts';
-import { applyEventToState, initialState } from '../../district/replicated-state/apply-command.ts';
+import { createInitialState, readState } from '../commands/cluster-commands.ts';
 import { countVoters, OPERATED_VOTERS, type VoterPolicy } from '../voter-policy.ts';
 import { isMajority } from './quorum.ts';
+
+type VoterChange = Extract<ClusterCommand, { kind: 'voters.change' }>;
 
 /** A dead voter is not removed if fewer than this many live voters would remain. */
 const LIVE_VOTERS_MIN = 3;
@@ -97,7 +99,7 @@ const listActiveVoters = (context: Context): Voter[] =>
   context.voters.filter((voter) => isRunning(context, voter) && !isRetired(context.state, voter));
 
 /** Returns the voter change that is needed next, if any. A promotion must still await a probe. */
-export const decideNextChange = (context: Context, now: number): Command | undefined => {
+export const decideNextChange = (context: Context, now: number): VoterChange | undefined => {
   const {
     id,
     store,
@@ -150,8 +152,8 @@ export const decideNextChange = (context: Context, now: number): Command | undef
 };
 
 /** Returns the peer that a voter change promotes. A leader without a vote need not probe itself. */
-const findPromotedPeer = ({ id, voters }: Context, command?: Command): string | undefined => {
-  const added = command?.kind === 'voters.change' ? command.voters[voters.length] : undefined;
+const findPromotedPeer = ({ id, voters }: Context, command?: VoterChange): string | undefined => {
+  const added = command?.voters[voters.length];
   return added?.node === id ? undefined : added?.node;
 };
 
@@ -228,7 +230,7 @@ export const electorateMachine = setup({
     }),
     applyEntry: assign(({ context, event }) => {
       assertEvent(event, ['replica.committed', 'replica.restored']);
-      const state = applyEventToState(context.state, event);
+      const state = readState(context.state, event);
       const isRemoval =
         event.type === 'replica.committed' && event.command.kind === 'district.dismiss';
       return {
@@ -272,7 +274,7 @@ export const electorateMachine = setup({
   description: 'Raft membership changes: the leader adds and removes one voter at a time.',
   context: ({ input }) => ({
     ...input,
-    state: initialState([]),
+    state: createInitialState([]),
     commit: 0,
     voters: [],
     peers: [],

@@ -42,12 +42,17 @@
  * - A lease that blocks voters from voting, which would delay every failover.
  */
 import { and, assertEvent, assign, enqueueActions, setup } from 'xstate';
-import type { Stamped } from '../../../protocol/cluster/event.ts';
+import type {
+  Emitted,
+  FactOf,
+  InboundMessageOf,
+  Stamped,
+} from '../../../protocol/cluster/event.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
+import { isKind } from '../../../protocol/cluster/log-commands.ts';
 import { ALL, type LeaseReadRequest } from '../../../protocol/cluster/requests.ts';
 import type { Timing } from '../../../protocol/cluster/timing.ts';
 import { type LeaseBound, maxLeaseBound } from '../../../protocol/cluster/timing-change.ts';
-import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/district/events/event.ts';
 import { isMajority, isVoter } from './quorum.ts';
 
 /**
@@ -126,7 +131,7 @@ const updateLongestLease = (current: LeaseBound, event: CommitEvent): LeaseBound
     return contract ? maxLeaseBound(current, contract.longest) : current;
   }
   const { command } = event;
-  return command.kind === 'contract.prepare'
+  return isKind(command, 'contract.prepare')
     ? maxLeaseBound(maxLeaseBound(current, command.from), command.to)
     : current;
 };

@@ -2,13 +2,13 @@
  * The Raft log as immutable plain data: the entries that have not been compacted. Indices start at
  * 1 (Raft section 5.3). Index 0 with term 0 represents the cluster bootstrap.
  */
-import type { Command, Entry } from '../../../protocol/district/log/log-commands.ts';
+import type { Command, Entry } from '../../../protocol/cluster/log-commands.ts';
 
-export interface Log<C = Command> {
+export interface Log<C extends Command = Command> {
   /** Index and term of the entry that precedes the first retained entry. */
   readonly offset: number;
   readonly offsetTerm: number;
-  readonly entries: readonly { term: number; command: C }[];
+  readonly entries: readonly Entry<C>[];
 }
 
 /** Identifies an entry: logs that share it are equal up to it (Raft's Log Matching property). */
@@ -28,8 +28,11 @@ export const termAt = (log: Log, index: number): number | undefined =>
   index === log.offset ? log.offsetTerm : log.entries[index - log.offset - 1]?.term;
 
 /** Returns at most `max` entries after `index`. */
-export const entriesAfter = (log: Log, index: number, max: number): readonly Entry[] =>
-  log.entries.slice(index - log.offset, index - log.offset + max);
+export const entriesAfter = <C extends Command>(
+  log: Log<C>,
+  index: number,
+  max: number,
+): readonly Entry<C>[] => log.entries.slice(index - log.offset, index - log.offset + max);
 
 /** Returns a copy of the log in which everything after `index` is replaced by `entries`. */
 export const replaceAfter = (log: Log, index: number, entries: readonly Entry[]): Log => {

@@ -19,7 +19,8 @@
  * the state space of the model checker.
  */
 
-import type { Emitted, InboundMessageOf } from '../../../protocol/district/events/event.ts';
+import type { Emitted, InboundMessageOf } from '../../../protocol/cluster/event.ts';
+import { isKind } from '../../../protocol/cluster/log-commands.ts';
 import { suggestCommand } from '../../../protocol/suggested-command.ts';
 import { lastIndexOf, lastVoterChangeOf, termAt } from './log.ts';
 import { isFromOtherLeader } from './replica-follower.ts';
@@ -67,7 +68,7 @@ const hasOtherLeader = (
   termAt(log, storedCommit) === term &&
   log.entries.some(
     ({ term: opened, command }) =>
-      opened === term && command.kind === 'term.open' && command.leader !== from,
+      opened === term && isKind(command, 'term.open') && command.leader !== from,
   );
 
 const isSoleVoter = (replica: Replica): boolean => {

@@ -24,11 +24,11 @@
  * voters are checked: the heartbeats of the others use TCP, so the failure detector covers them.
  */
 import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
+import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import type { Topology } from '../../../protocol/cluster/membership-messages.ts';
+import type { Send } from '../../../protocol/cluster/requests.ts';
 import type { Timing } from '../../../protocol/cluster/timing.ts';
-import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/district/events/event.ts';
-import type { Send } from '../../../protocol/district/events/requests.ts';
 import { type Pairs, valueAt, withoutPair, withPair } from '../../collections/immutable-map.ts';
 import { isMajority } from './quorum.ts';
 

@@ -5,9 +5,8 @@
 
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import type { VoteRefusalCode } from '../../../protocol/cluster/reason-codes.ts';
-import type { Write } from '../../../protocol/cluster/requests.ts';
+import type { Send, Write } from '../../../protocol/cluster/requests.ts';
 import type { Timing } from '../../../protocol/cluster/timing.ts';
-import type { Send } from '../../../protocol/district/events/requests.ts';
 import { lookUp } from '../../collections/immutable-map.ts';
 
 export interface LogEnd {

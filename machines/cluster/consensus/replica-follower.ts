@@ -2,23 +2,25 @@
  * Follower side of log replication: appends the leader's entries in order, acknowledges those that
  * are on disk, and requests missing ones. Pure helper functions for `replica.ts`.
  */
-import type { Emitted, InboundMessageOf } from '../../../protocol/district/events/event.ts';
-import { type State, stateSchema } from '../../../protocol/district/log/log-commands.ts';
+
+import type { Emitted, InboundMessageOf } from '../../../protocol/cluster/event.ts';
+import type { State } from '../../../protocol/cluster/log-commands.ts';
+import type { Snapshot } from '../../../protocol/cluster/stored-log.ts';
 import { parseValidJson } from '../../../protocol/json.ts';
+import { memoise } from '../../../protocol/memoise.ts';
+import { Type } from '../../../protocol/schema.ts';
 import { schemaCheck } from '../../../protocol/schema-check.ts';
 import { createLruCache } from '../../collections/lru-cache.ts';
+import type { StateMachine } from '../state-machine.ts';
 import { entriesAfter, LOG_END, lastIndexOf, logKey, replaceAfter, termAt } from './log.ts';
 import {
   CATCH_UP_CHARS,
   commitThrough,
   type Replica,
-  type Snapshot,
   type Step,
   votersOf,
   writeFrom,
 } from './replica-state.ts';
-
-const isState = schemaCheck(stateSchema).isValid;
 
 const unchanged = (next: Replica): Step => ({ next, emits: [] });
 
@@ -52,6 +54,7 @@ export const isFromOtherLeader = (
  * requests the missing entries.
  */
 export const appendEntries = (
+  stateMachine: StateMachine,
   replica: Replica,
   event: InboundMessageOf<'replica.prepare'>,
 ): Step => {
@@ -82,7 +85,10 @@ export const appendEntries = (
       ? { next: accepted, emits: entries.length > 0 ? buildAcks(accepted) : [] }
       : writeFrom({ ...accepted, log: replaceAfter(log, from - 1, entries.slice(firstNew)) }, from);
   const backlog = reportBacklog(following, event);
-  const committed = commitMatched(stored.next, event.commit, [...stored.emits, ...backlog]);
+  const committed = commitMatched(stateMachine, stored.next, event.commit, [
+    ...stored.emits,
+    ...backlog,
+  ]);
   if (!event.hasMore) return committed;
   const requested = requestMissing(committed.next, matched, event.at);
   return { next: requested.next, emits: [...committed.emits, ...requested.emits] };
@@ -97,15 +103,20 @@ const refuseReplacement = (replica: Replica, peer: string, index: number): Step 
   return { next: replica, emits: [{ type: 'replica.refused', peer, reason }] };
 };
 
-/** Passes on what `orders/missed-orders.ts` needs, ahead of the entries. */
+/** Passes on what the leader's `describeBacklog` has returned, ahead of the entries. */
 const reportBacklog = (
   replica: Replica,
   { commit: index, term, ordersInForce: orders }: InboundMessageOf<'replica.prepare'>,
 ): Emitted[] =>
   orders && index > replica.commit ? [{ type: 'replica.behind', index, term, orders }] : [];
 
-const commitMatched = (replica: Replica, commit: number, emits: readonly Emitted[]): Step => {
-  const committed = commitThrough(replica, Math.min(commit, replica.matched));
+const commitMatched = (
+  stateMachine: StateMachine,
+  replica: Replica,
+  commit: number,
+  emits: readonly Emitted[],
+): Step => {
+  const committed = commitThrough(stateMachine, replica, Math.min(commit, replica.matched));
   return { next: committed.next, emits: [...emits, ...committed.emits] };
 };
 
@@ -157,12 +168,13 @@ const requestMissing = (replica: Replica, index: number, now: number): Step => {
  * matching entries and requests the missing ones.
  */
 export const handleLeaderHeartbeat = (
+  stateMachine: StateMachine,
   replica: Replica,
   event: InboundMessageOf<'detector.beat'>,
 ): Step => {
   if (isFromOtherLeader(replica, event) || event.leader !== event.from) return unchanged(replica);
   const following = followLeader(replica, event.term, event.from);
-  const committed = commitMatched(following, event.commit, []);
+  const committed = commitMatched(stateMachine, following, event.commit, []);
   const { matched, log, awaited, timing, nackedAt } = committed.next;
   if (matched >= event.index) {
     // A leader soon commits an entry of its own term. If its committed log keeps ending at an older
@@ -219,6 +231,7 @@ const selectChunkChars = (
 
 /** Appends a snapshot chunk, then requests the next chunk or installs the complete snapshot. */
 export const receiveChunk = (
+  stateMachine: StateMachine,
   replica: Replica,
   chunk: InboundMessageOf<'replica.chunk'>,
 ): Step & { isComplete: boolean } => {
@@ -235,7 +248,7 @@ export const receiveChunk = (
     const next = { ...replica, fetched: { index, text, at } };
     return { ...fetchSnapshot(next, selectChunkChars(replica, chunk)), isComplete: false };
   }
-  const state = parseState(text);
+  const state = parserOf(stateMachine)(text);
   const cleared = dropPartialSnapshot(replica);
   if (!state) return { ...unchanged(cleared), isComplete: false };
   return { ...installSnapshot(cleared, { index, term: indexTerm, state }), isComplete: true };
@@ -243,10 +256,11 @@ export const receiveChunk = (
 
 /** Size of the cache of parsed snapshots, which all nodes in one process share. */
 const SNAPSHOTS_MAX = 2;
-const snapshotCache = createLruCache<State | undefined>(SNAPSHOTS_MAX);
-
-const parseState = (text: string): State | undefined =>
-  snapshotCache(text, () => parseValidJson(text, isState));
+const parserOf = memoise(({ stateSchema }: StateMachine) => {
+  const cache = createLruCache<State | undefined>(SNAPSHOTS_MAX);
+  const { isValid } = schemaCheck(Type.Unsafe<State>(stateSchema));
+  return (text: string) => cache(text, () => parseValidJson(text, isValid));
+});
 
 const installSnapshot = (replica: Replica, base: Snapshot): Step => {
   const { index, term, state } = base;

@@ -11,24 +11,24 @@ import {
   CHUNK_CHARS_MAX,
   PREPARE_ENTRIES_MAX,
 } from '../../../protocol/cluster/consensus-messages.ts';
-import { requestIdOf, VOTERS_MAX, type Voter } from '../../../protocol/cluster/log-commands.ts';
-import { ALL } from '../../../protocol/cluster/requests.ts';
-import { validateActiveContract } from '../../../protocol/cluster/timing-change.ts';
-import { digestOf } from '../../../protocol/digest.ts';
-import type { InboundMessageOf } from '../../../protocol/district/events/event.ts';
+import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import {
   type Command,
-  commandSchemas,
   type Entry,
-} from '../../../protocol/district/log/log-commands.ts';
-import type { Origin } from '../../../protocol/district/log/registers.ts';
+  isKind,
+  requestIdOf,
+  type State,
+  VOTERS_MAX,
+  type Voter,
+} from '../../../protocol/cluster/log-commands.ts';
+import { NODE_OUTDATED } from '../../../protocol/cluster/refusal-codes.ts';
+import { ALL } from '../../../protocol/cluster/requests.ts';
+import { findMissingFeatures } from '../../../protocol/cluster/required-features.ts';
+import { validateActiveContract } from '../../../protocol/cluster/timing-change.ts';
+import { canonicalJson } from '../../../protocol/digest.ts';
 import { lookUp, withKey } from '../../collections/immutable-map.ts';
-import {
-  buildFollowUp,
-  findProposalProblems,
-  findRefusalCode,
-  findRepeatedAdmission,
-} from '../../district/proposals/leader-rules.ts';
+import { isAdmission } from '../commands/roster.ts';
+import { isRefusal, type Refusal, type StateMachine } from '../state-machine.ts';
 import { countChars, entriesAfter, type Log, lastIndexOf, termAt } from './log.ts';
 import {
   commitThrough,
@@ -55,7 +55,7 @@ const WRITES_MAX = 2;
  * Starts a term by appending a `term.open` entry (Raft's no-op), because entries of earlier terms
  * can only be committed through an entry of the current term.
  */
-export const openTerm = (replica: Replica, term: number): Step => {
+export const openTerm = (stateMachine: StateMachine, replica: Replica, term: number): Step => {
   const opened: Replica = {
     ...replica,
     term,
@@ -66,24 +66,14 @@ export const openTerm = (replica: Replica, term: number): Step => {
     matched: lastIndexOf(replica.log),
     sent: lastIndexOf(replica.log),
   };
-  const command: Command = { kind: 'term.open', leader: replica.id, origin: selectOrigin(opened) };
-  return flush(withFollowUp(withEntry(opened, command), command));
+  return flush(append(stateMachine, opened, { kind: 'term.open', leader: replica.id }));
 };
 
-/**
- * Versions order the commands of one origin as Raft does. A sole voter starts a new origin in each
- * term, because a copy of its store could lead the same terms with other commands.
- */
-const selectOrigin = (replica: Replica): Origin => {
-  const { store, incarnation, term, log } = replica;
-  const current = votersOf(replica).voters.length > 1 && tentativeState(replica).registers?.cluster;
-  return { cluster: current || digestOf([store, incarnation, term, lastIndexOf(log)]), term };
-};
-
-/** Appends the command that must follow the one just appended, if there is one. */
-const withFollowUp = (replica: Replica, command: Command): Replica => {
-  const followUp = buildFollowUp(tentativeState(replica), command, () => selectOrigin(replica));
-  return followUp ? withEntry(replica, followUp) : replica;
+/** Appends a command to the in-memory log, with whatever the state machine adds to it. */
+const append = (stateMachine: StateMachine, replica: Replica, command: Command): Replica => {
+  const state = tentativeState(stateMachine, replica);
+  const commands = stateMachine.expand?.(command, state, replica) ?? [command];
+  return commands.reduce((next, one) => withEntry(stateMachine, next, one), replica);
 };
 
 /**
@@ -93,20 +83,20 @@ const withFollowUp = (replica: Replica, command: Command): Replica => {
  * @param applied The index up to which the proposer may have applied the log.
  */
 export const propose = (
+  stateMachine: StateMachine,
   replica: Replica,
   command: Command,
   applied = replica.commit,
 ): { next: Replica; result: ProposalResult } => {
   const index =
     findRepeated(replica.log, command) ??
-    findRepeatedAdmission(replica.log, tentativeState(replica), command, applied);
+    findRepeatedAdmission(replica.log, tentativeState(stateMachine, replica), command, applied);
   if (index !== undefined)
     return { next: replica, result: { problems: [], transient: false, index } };
-  const validation = validateProposal(replica, command);
+  const validation = validateProposal(stateMachine, replica, command);
   if (validation.problems.length > 0) return { next: replica, result: validation };
-  const next = withEntry(replica, command);
-  const result = { problems: [], transient: false, index: lastIndexOf(next.log) };
-  return { next: withFollowUp(next, command), result };
+  const result = { problems: [], transient: false, index: lastIndexOf(replica.log) + 1 };
+  return { next: append(stateMachine, replica, command), result };
 };
 
 /** Another implementation may propose without a commit index, but its heartbeats give a bound. */
@@ -125,6 +115,32 @@ const findRepeated = ({ offset, entries }: Log, command: Command): number | unde
 };
 
 /**
+ * Returns the log index at which a node will find the admission that it repeats. Returns undefined if
+ * the admission must be appended: the node is not registered like this, for example after a dismissal,
+ * or it has already applied that entry and so waits for a new one.
+ *
+ * @param state The state after the whole log.
+ * @param applied The index up to which the node may have applied the log.
+ */
+export const findRepeatedAdmission = (
+  { offset, entries }: Log,
+  state: State,
+  command: Command,
+  applied: number,
+): number | undefined => {
+  if (!isKind(command, 'district.admit')) return undefined;
+  const text = canonicalJson(command);
+  const member = state.members.find(({ node }) => node === command.node);
+  if (canonicalJson({ ...member, kind: command.kind }) !== text) return undefined;
+  const position = entries.findLastIndex(
+    (entry) => entry.command.kind === command.kind && canonicalJson(entry.command) === text,
+  );
+  // An entry that has been compacted is in the snapshot at `offset`.
+  const index = offset + position + 1;
+  return index > applied ? index : undefined;
+};
+
+/**
  * The log index of an accepted command, or the reasons for its rejection. If `transient` is true, a
  * retry may succeed.
  */
@@ -138,31 +154,24 @@ export interface ProposalResult {
 const retryLater = (problem: string): ProposalResult => ({ problems: [problem], transient: true });
 const reject = (problems: readonly string[]): ProposalResult => ({ problems, transient: false });
 
-export const validateProposal = (replica: Replica, command: Command): ProposalResult => {
+export const validateProposal = (
+  stateMachine: StateMachine,
+  replica: Replica,
+  command: Command,
+): ProposalResult => {
   const { log, commit, term } = replica;
-  const malformations = checkCommandFormat(commandSchemas, command);
+  const malformations = checkCommandFormat(stateMachine.commands, command);
   if (malformations.length > 0) return reject(malformations);
   if (lastIndexOf(log) - commit >= UNCOMMITTED_MAX)
     return retryLater('too many commands are waiting to be committed');
   if (command.kind === 'term.open') return reject(['only a new leader can open a term']);
-  if (command.kind === 'registers.begin') return reject(['only the leader begins the registers']);
-  if (isOnTimescale(command) && command.term !== term) {
-    // A command that grants a lease to show green may only be appended in the term in which the
-    // command was created. A new leader assumes that its predecessors proposed all such commands
-    // before its own term began, so it rejects any that arrive later.
-    return reject([
-      `the command uses the leader clock of term ${command.term}, but the current term is ${term}`,
-    ]);
-  }
-  if (command.kind === 'actor.commit' && command.term !== term)
-    return reject([`the state was computed in term ${command.term}, but the term is ${term}`]);
-  if (command.kind === 'contract.prepare') {
+  if (isKind(command, 'contract.prepare')) {
     // Validate against this node's timing parameters, because the log does not contain the initial
     // cluster configuration.
     const problems = validateActiveContract(replica.timing, command.from);
     if (problems.length > 0) return reject(problems);
   }
-  if (command.kind === 'voters.change') {
+  if (isKind(command, 'voters.change')) {
     // A single-server membership change may start only after the leader has committed both an entry
     // of its own term and the previous voter change (Raft, with the fix posted to raft-dev in July
     // 2015).
@@ -184,16 +193,23 @@ export const validateProposal = (replica: Replica, command: Command): ProposalRe
     )
       return retryLater('a majority of the remaining voters has not caught up');
   }
-  const state = tentativeState(replica);
-  const problems = findProposalProblems(replica, state, command);
-  const code = problems.length > 0 ? findRefusalCode(state, command) : undefined;
-  return { ...reject(problems), ...(code !== undefined && { code }) };
+  const state = tentativeState(stateMachine, replica);
+  const refusal =
+    stateMachine.refuse?.(command, state, replica) ?? findRefusal(stateMachine, state, command);
+  return { problems: [], transient: false, ...refusal };
 };
 
-const isOnTimescale = (command: Command) =>
-  command.kind === 'timescale.open' ||
-  command.kind === 'right.grant' ||
-  command.kind === 'right.rest';
+/** A stored log may admit an outdated node, so only the leader checks the features. */
+const findRefusal = (
+  stateMachine: StateMachine,
+  state: State,
+  command: Command,
+): Refusal | undefined => {
+  const result = stateMachine.apply(state, command);
+  if (isRefusal(result)) return result;
+  const problems = isAdmission(command) ? findMissingFeatures(command) : [];
+  return problems.length > 0 ? { problems, code: NODE_OUTDATED } : undefined;
+};
 
 /**
  * Persists and multicasts the entries appended since the last flush, unless `WRITES_MAX` writes are
@@ -281,13 +297,14 @@ export const buildAppendMessage = (
  * Handles a completed local write: flushes pending entries and advances the commit index if
  * possible.
  */
-export const handleWriteCompleted = (replica: Replica): Step => {
+export const handleWriteCompleted = (stateMachine: StateMachine, replica: Replica): Step => {
   const flushed = flush(replica);
-  const advanced = advanceCommit(flushed.next);
+  const advanced = advanceCommit(stateMachine, flushed.next);
   return { next: advanced.next, emits: [...flushed.emits, ...advanced.emits] };
 };
 
 export const handleAck = (
+  stateMachine: StateMachine,
   replica: Replica,
   { from, index, store }: InboundMessageOf<'replica.ack'>,
 ): Step => {
@@ -295,7 +312,7 @@ export const handleAck = (
   if (index <= follower.match || index > lastIndexOf(replica.log))
     return { next: replica, emits: [] };
   const followers = withKey(replica.followers, from, { ...follower, match: index });
-  return advanceCommit({ ...replica, followers });
+  return advanceCommit(stateMachine, { ...replica, followers });
 };
 
 /**
@@ -319,12 +336,12 @@ const computeQuorumIndex = (replica: Replica, voters: readonly Voter[]): number 
   return matchIndices[Math.floor(voters.length / 2)] ?? 0;
 };
 
-const advanceCommit = (replica: Replica): Step => {
+const advanceCommit = (stateMachine: StateMachine, replica: Replica): Step => {
   const index = computeQuorumIndex(replica, votersOf(replica).voters);
   if (index <= replica.commit || termAt(replica.log, index) !== replica.term) {
     return { next: replica, emits: [] };
   }
-  const committed = commitThrough(replica, index);
+  const committed = commitThrough(stateMachine, replica, index);
   // Followers normally learn the commit index from the next AppendEntries. If no entries are
   // waiting to be sent, send the commit index immediately.
   const isIdle = index >= lastIndexOf(committed.next.log);

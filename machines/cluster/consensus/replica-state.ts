@@ -3,18 +3,14 @@
  * persistence. Pure helper functions for `replica.ts`.
  */
 
-import type { Voter } from '../../../protocol/cluster/log-commands.ts';
+import type { Emitted, InboundMessageOf } from '../../../protocol/cluster/event.ts';
+import type { Command, State, Voter } from '../../../protocol/cluster/log-commands.ts';
+import { isKind } from '../../../protocol/cluster/log-commands.ts';
+import type { Snapshot } from '../../../protocol/cluster/stored-log.ts';
 import type { Timing } from '../../../protocol/cluster/timing.ts';
-import type { Emitted } from '../../../protocol/district/events/event.ts';
-import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
-import type { Snapshot, StoredLog } from '../../../protocol/district/log/stored-log.ts';
-import {
-  dropAppendTimes,
-  findAppendTime,
-  type TimedLog,
-} from '../../district/orders/call-entries.ts';
-import { apply } from '../../district/replicated-state/apply-command.ts';
+import { applyEntry, type StateMachine } from '../state-machine.ts';
 import { planCompaction } from './compaction.ts';
+import type { LogPosition } from './log.ts';
 import {
   dropThrough,
   entriesAfter,
@@ -27,8 +23,6 @@ import {
   replaceAfter,
   termAt,
 } from './log.ts';
-
-export type { Snapshot, StoredLog };
 
 /**
  * The length of a resent batch, and of the first chunk of a snapshot. It occupies a link of 128 kbit/s
@@ -53,19 +47,19 @@ export interface Follower {
   readonly beatIndex: number;
 }
 
-export interface Replica extends TimedLog {
+export interface Replica<S extends State = State, C extends Command = Command> {
   readonly id: string;
   readonly store: string;
   readonly incarnation?: number;
   readonly timing: Timing;
-  /** The plans of this node's district file, which are the ones that a timetable may name. */
-  readonly planIds?: readonly string[];
   readonly term: number;
   readonly leader: string | null;
-  readonly base: Snapshot;
-  readonly log: Log;
+  readonly base: Snapshot<S>;
+  readonly log: Log<C>;
+  /** When this node appended each uncommitted entry that is timed, on its own clock. */
+  readonly appendTimes?: readonly (LogPosition & { readonly at: number })[];
   /** The replicated state after applying all entries up to `commit`. */
-  readonly state: State;
+  readonly state: S;
   readonly commit: number;
   /** The commit index of an earlier incarnation, if the host records it. */
   readonly storedCommit?: number;
@@ -99,17 +93,6 @@ export interface Replica extends TimedLog {
   readonly serving: SerialisedSnapshot | null;
   /** Leader only: the snapshots before `serving`, which slower followers may still be fetching. */
   readonly servedBefore?: readonly SerialisedSnapshot[];
-  /**
-   * Leader only: the last part of a state transfer that it has taken over
-   * (`incoming-transfer.ts`).
-   */
-  readonly transfer?: {
-    readonly from: string;
-    readonly digest: string;
-    readonly part: number;
-    readonly term: number;
-    readonly at: number;
-  };
   /** Follower only: the snapshot data received so far, and when its last chunk arrived. */
   readonly fetched: { readonly index: number; readonly text: string; readonly at?: number };
   /** The nodes that have led without entries that this node knows to be committed. */
@@ -122,9 +105,9 @@ export interface Replica extends TimedLog {
 }
 
 /** The result of a replica transition: the next state and the events to emit. */
-export interface Step {
+export interface Step<Out = Emitted> {
   readonly next: Replica;
-  readonly emits: readonly Emitted[];
+  readonly emits: readonly Out[];
 }
 
 /**
@@ -135,7 +118,7 @@ export const votersOf = ({ base, log }: Replica): { voters: readonly Voter[]; in
   const last = lastVoterChangeOf(log);
   const change = log.entries[last]?.command;
   const index = log.offset + last + 1;
-  if (change?.kind === 'voters.change' && index > base.index)
+  if (isKind(change, 'voters.change') && index > base.index)
     return { voters: change.voters, index };
   return { voters: base.state.voters, index: base.index };
 };
@@ -170,49 +153,106 @@ export const buildVoterEvents = (replica: Replica): Emitted[] => {
  * based. The leader validates each command against this state. Without the cache, it would reapply
  * all uncommitted entries for every command.
  */
-const tentativeStateCache = new WeakMap<Log, { readonly base: Snapshot; readonly state: State }>();
+const tentativeStateCache = new WeakMap<
+  Log,
+  { readonly stateMachine: object; readonly base: Snapshot; readonly state: State }
+>();
 
 /** Returns the state after applying all log entries, including the uncommitted ones. */
-export const tentativeState = ({ base, state, log, commit }: Replica): State => {
+export const tentativeState = <S extends State, C extends Command>(
+  stateMachine: StateMachine<S, C>,
+  { base, state, log, commit }: Replica<S, C>,
+): S => {
   const cached = tentativeStateCache.get(log);
-  if (cached?.base === base) return cached.state;
+  if (cached?.base === base && cached.stateMachine === stateMachine) return cached.state as S;
   const tentative = entriesAfter(log, commit, Number.POSITIVE_INFINITY).reduce(
-    (before, { command }) => apply(before, command),
+    (before, { command }) => applyEntry(stateMachine, before, command),
     state,
   );
-  tentativeStateCache.set(log, { base, state: tentative });
+  tentativeStateCache.set(log, { stateMachine, base, state: tentative });
   return tentative;
 };
 
 /** Returns a copy of the replica with `command` appended to its log in the current term. */
-export const withEntry = (replica: Replica, command: Command): Replica => {
+export const withEntry = <R extends Replica>(
+  stateMachine: StateMachine,
+  replica: R,
+  command: Command,
+): R => {
   const { base, term } = replica;
   const last = lastIndexOf(replica.log);
   const log = replaceAfter(replica.log, last, [{ term, command }]);
   const cached = tentativeStateCache.get(replica.log);
-  if (cached?.base === base)
-    tentativeStateCache.set(log, { base, state: apply(cached.state, command) });
+  if (cached?.base === base && cached.stateMachine === stateMachine)
+    tentativeStateCache.set(log, {
+      ...cached,
+      state: applyEntry(stateMachine, cached.state, command),
+    });
   return { ...replica, log, matched: last + 1 };
 };
 
-const changesValues = (command: Command): boolean =>
-  command.kind === 'merge.record' && (command.records ?? command.keeper) !== undefined;
+/** Records the time of the entry that the leader has appended for a proposal, if it is timed. */
+export const recordProposalTime = (
+  stateMachine: StateMachine,
+  before: Replica,
+  next: Replica,
+  at: number,
+): Replica => {
+  const index = lastIndexOf(before.log) + 1;
+  const [entry] = entriesAfter(next.log, index - 1, 1);
+  if (!entry || !stateMachine.isTimed?.(entry.command)) return next;
+  return { ...next, appendTimes: [...(next.appendTimes ?? []), { index, term: entry.term, at }] };
+};
+
+/**
+ * Records the time of the timed entries that a follower has received while they were new. An entry
+ * that is already committed, or stems from an earlier term, may have any age.
+ */
+export const recordReceiptTimes = (
+  stateMachine: StateMachine,
+  before: Replica,
+  next: Replica,
+  { entries, prevIndex, commit, term, at }: InboundMessageOf<'replica.prepare'>,
+): Replica => {
+  const received = entries.flatMap((entry, k) => {
+    const index = prevIndex + 1 + k;
+    if (!stateMachine.isTimed?.(entry.command) || entry.term !== term || index <= commit) return [];
+    const isAppended = termAt(before.log, index) !== term && termAt(next.log, index) === term;
+    return isAppended && index > next.log.offset ? [{ index, term, at }] : [];
+  });
+  if (received.length === 0) return next;
+  return { ...next, appendTimes: [...(next.appendTimes ?? []), ...received] };
+};
+
+const findAppendTime = ({ appendTimes }: Replica, { index, term }: LogPosition) => {
+  const appended = appendTimes?.find((one) => one.index === index && one.term === term);
+  return appended && { appendedAtMs: appended.at };
+};
+
+const dropAppendTimes = (replica: Replica, commit: number): Replica => {
+  const appendTimes = replica.appendTimes?.filter(({ index }) => index > commit);
+  return appendTimes ? { ...replica, appendTimes } : replica;
+};
 
 /**
  * Commits up to `index`: applies each entry, emits it with the resulting state, and compacts the
  * log if it is long enough.
  */
-export const commitThrough = (replica: Replica, index: number): Step => {
+export const commitThrough = (
+  stateMachine: StateMachine,
+  replica: Replica,
+  index: number,
+): Step => {
   if (index <= replica.commit) return { next: replica, emits: [] };
   let state = replica.state;
   const emits: Emitted[] = [];
   entriesAfter(replica.log, replica.commit, index - replica.commit).forEach((entry, k) => {
-    state = apply(state, entry.command);
+    state = applyEntry(stateMachine, state, entry.command);
     const position = { index: replica.commit + k + 1, term: entry.term, state };
     const time = findAppendTime(replica, position);
     emits.push({ type: 'replica.committed', command: entry.command, ...position, ...time });
-    // A merge can change any part of the state, so the machines read it as they read a snapshot.
-    if (changesValues(entry.command)) emits.push({ type: 'replica.restored', ...position });
+    if (stateMachine.isRestoring?.(entry.command))
+      emits.push({ type: 'replica.restored', ...position });
   });
   const compacted = compact({ ...dropAppendTimes(replica, index), state, commit: index });
   return { next: compacted.next, emits: [...emits, ...compacted.emits] };
@@ -277,7 +317,10 @@ export const writeFrom = (replica: Replica, from: number): Step => {
  * Adds the events that notify the other state machines when the last log index, the commit index or
  * the voter set changes.
  */
-export const reportChanges = (before: Replica, { next, emits }: Step): Step => {
+export const reportChanges = <Out>(
+  before: Replica,
+  { next, emits }: Step<Out>,
+): Step<Emitted | Out> => {
   if (next === before) return { next, emits };
   const notifications: Emitted[] = [];
   if (!haveSameVoters(before, next)) notifications.push(...buildVoterEvents(next));

@@ -26,287 +26,292 @@
  * The delays, guards and actions are in `replica-setup.ts`.
  */
 import { assign } from 'xstate';
-import { createInitialContext, replicaSetup } from './replica-setup.ts';
+import type { StateMachine } from '../state-machine.ts';
+import { createInitialContext, createReplicaSetup, type ReplicaInput } from './replica-setup.ts';
 
-export type { ReplicaInput } from './replica-setup.ts';
+/** What a state machine adds to the statechart, for events that only its own nodes know. */
+interface Extension {
+  /** Returns further fields of the context, which `StateMachine` finds in its `Leader`. */
+  context?(input: ReplicaInput): object;
+  /** Further transitions in every state, and those of a leader that accepts commands. */
+  readonly on?: object;
+  readonly onLeader?: object;
+  readonly actions?: object;
+}
 
 /**
- * Raft log replication with snapshots. Accepts commands as `replica.request` events, forwards them
- * to the leader if necessary, and emits `replica.committed` for each committed entry, in log order.
+ * Creates the machine for Raft log replication with snapshots. It accepts commands as `replica.request`
+ * events, forwards them to the leader if necessary, and emits `replica.committed` for each committed
+ * entry, in log order.
  */
-export const replicaMachine = replicaSetup.createMachine({
-  id: 'replica',
-  description: 'Raft log replication with snapshots.',
-  context: ({ input }) => createInitialContext(input),
-  initial: 'alone',
-  on: {
-    'contract.changed': {
-      description: 'Applies new timing parameters.',
-      actions: assign({ timing: ({ event }) => event.timing }),
+export const createReplicaMachine = (stateMachine: StateMachine, extension: Extension = {}) =>
+  createReplicaSetup(stateMachine, extension.actions).createMachine({
+    id: 'replica',
+    description: 'Raft log replication with snapshots.',
+    context: ({ input }) => ({ ...createInitialContext(input), ...extension.context?.(input) }),
+    initial: 'alone',
+    on: {
+      'contract.changed': {
+        description: 'Applies new timing parameters.',
+        actions: assign({ timing: ({ event }) => event.timing }),
+      },
+      ...extension.on,
+      'storage.written': {
+        description: 'Entries are on disk: sends the AppendEntries response.',
+        guard: 'isOwnWrite',
+        actions: ['recordDurableIndex', 'acknowledge'],
+      },
+      'replica.answer': {
+        description: "Passes the leader's response on to the local client.",
+        actions: 'forwardResponse',
+      },
+      'replica.propose': {
+        description: 'Client request: rejected, because this node accepts no commands.',
+        actions: 'rejectAsFollower',
+      },
+      'election.advanced': { description: 'Adopts a higher term.', actions: 'advanceTerm' },
+      'membership.joined': {
+        description: 'A stale leader has returned, possibly with another store.',
+        guard: 'isAboutStaleLeader',
+        actions: 'forgetStaleLeader',
+      },
+      'membership.left': {
+        description: 'A stale leader has left the cluster.',
+        guard: 'isAboutStaleLeader',
+        actions: 'forgetStaleLeader',
+      },
     },
-    'enrolment.replanned': {
-      description: 'Updates the plans that a timetable may name.',
-      actions: 'replacePlanIds',
-    },
-    'storage.written': {
-      description: 'Entries are on disk: sends the AppendEntries response.',
-      guard: 'isOwnWrite',
-      actions: ['recordDurableIndex', 'acknowledge'],
-    },
-    'replica.answer': {
-      description: "Passes the leader's response on to the local client.",
-      actions: 'forwardResponse',
-    },
-    'replica.propose': {
-      description: 'Client request: rejected, because this node accepts no commands.',
-      actions: 'rejectAsFollower',
-    },
-    'election.advanced': { description: 'Adopts a higher term.', actions: 'advanceTerm' },
-    'membership.joined': {
-      description: 'A stale leader has returned, possibly with another store.',
-      guard: 'isAboutStaleLeader',
-      actions: 'forgetStaleLeader',
-    },
-    'membership.left': {
-      description: 'A stale leader has left the cluster.',
-      guard: 'isAboutStaleLeader',
-      actions: 'forgetStaleLeader',
-    },
-  },
-  states: {
-    alone: {
-      description: 'The node has not joined a cluster yet, so it has no log.',
-      on: {
-        'genesis.formed': [
-          {
-            description: 'Joined an existing cluster, so a snapshot is needed.',
-            guard: 'isJoining',
+    states: {
+      alone: {
+        description: 'The node has not joined a cluster yet, so it has no log.',
+        on: {
+          'genesis.formed': [
+            {
+              description: 'Joined an existing cluster, so a snapshot is needed.',
+              guard: 'isJoining',
+              target: 'catchingUp',
+            },
+            {
+              description: 'Starts from the stored log or the initial voter set.',
+              target: 'backup',
+              actions: ['adoptBootstrapState', 'emitInitialState'],
+            },
+          ],
+        },
+      },
+      backup: {
+        description: "Raft follower: appends the leader's entries.",
+        on: {
+          'election.elected': [
+            { description: 'Ignores the election result of an older term.', guard: 'isStale' },
+            {
+              description: 'Elected: appends the first entry of the term.',
+              guard: 'isSelfElected',
+              target: 'primary',
+              actions: 'openTerm',
+            },
+            { description: 'Follows the new leader.', actions: 'followLeader' },
+          ],
+          'replica.prepare': {
+            description: 'AppendEntries: appends if the preceding entry matches.',
+            actions: 'appendEntries',
+          },
+          'detector.beat': {
+            description: 'Leader heartbeat: commits entries, or requests missing ones.',
+            guard: 'hasLeaderUpdate',
+            actions: 'handleLeaderHeartbeat',
+          },
+          'replica.chunk': {
+            description: "InstallSnapshot: the leader's snapshot is ahead of this log.",
+            guard: 'isLeaderSnapshotAhead',
             target: 'catchingUp',
+            actions: 'receiveChunk',
           },
-          {
-            description: 'Starts from the stored log or the initial voter set.',
-            target: 'backup',
-            actions: ['adoptBootstrapState', 'emitInitialState'],
+          'replica.request': {
+            description: 'Client request: forwards it to the leader.',
+            actions: 'forwardRequest',
           },
-        ],
-      },
-    },
-    backup: {
-      description: "Raft follower: appends the leader's entries.",
-      on: {
-        'election.elected': [
-          { description: 'Ignores the election result of an older term.', guard: 'isStale' },
-          {
-            description: 'Elected: appends the first entry of the term.',
-            guard: 'isSelfElected',
-            target: 'primary',
-            actions: 'openTerm',
-          },
-          { description: 'Follows the new leader.', actions: 'followLeader' },
-        ],
-        'replica.prepare': {
-          description: 'AppendEntries: appends if the preceding entry matches.',
-          actions: 'appendEntries',
-        },
-        'detector.beat': {
-          description: 'Leader heartbeat: commits entries, or requests missing ones.',
-          guard: 'hasLeaderUpdate',
-          actions: 'handleLeaderHeartbeat',
-        },
-        'replica.chunk': {
-          description: "InstallSnapshot: the leader's snapshot is ahead of this log.",
-          guard: 'isLeaderSnapshotAhead',
-          target: 'catchingUp',
-          actions: 'receiveChunk',
-        },
-        'replica.request': {
-          description: 'Client request: forwards it to the leader.',
-          actions: 'forwardRequest',
         },
       },
-    },
-    catchingUp: {
-      description: "Fetches the leader's snapshot in chunks (InstallSnapshot).",
-      entry: 'fetchSnapshot',
-      always: {
-        description: 'The snapshot is installed.',
-        guard: 'isSnapshotInstalled',
-        target: 'backup',
-      },
-      after: {
-        retry: {
-          description: 'Retry interval: requests the next chunk again.',
-          target: 'catchingUp',
-          reenter: true,
+      catchingUp: {
+        description: "Fetches the leader's snapshot in chunks (InstallSnapshot).",
+        entry: 'fetchSnapshot',
+        always: {
+          description: 'The snapshot is installed.',
+          guard: 'isSnapshotInstalled',
+          target: 'backup',
         },
-      },
-      on: {
-        'election.elected': [
-          { description: 'Ignores the election result of an older term.', guard: 'isStale' },
-          {
-            description: 'Elected: appends the first entry of the term.',
-            guard: 'isSelfElected',
-            target: 'primary',
-            actions: 'openTerm',
-          },
-          // Abort the snapshot transfer after a leader change. The new leader may be unable to
-          // create a newer snapshot until this node acknowledges log entries.
-          {
-            description: 'New leader: discards the partial snapshot.',
-            guard: 'hasBase',
-            target: 'backup',
-            actions: ['followLeader', 'dropPartialSnapshot'],
-          },
-          {
-            description: 'Fetches the first snapshot from the new leader.',
+        after: {
+          retry: {
+            description: 'Retry interval: requests the next chunk again.',
             target: 'catchingUp',
             reenter: true,
-            actions: 'followLeader',
           },
-        ],
-        'replica.chunk': {
-          description: 'InstallSnapshot: stores a chunk.',
-          guard: 'isFromLeader',
-          actions: 'receiveChunk',
         },
-        'replica.request': {
-          description: 'Client request: forwards it to the leader.',
-          actions: 'forwardRequest',
+        on: {
+          'election.elected': [
+            { description: 'Ignores the election result of an older term.', guard: 'isStale' },
+            {
+              description: 'Elected: appends the first entry of the term.',
+              guard: 'isSelfElected',
+              target: 'primary',
+              actions: 'openTerm',
+            },
+            // Abort the snapshot transfer after a leader change. The new leader may be unable to
+            // create a newer snapshot until this node acknowledges log entries.
+            {
+              description: 'New leader: discards the partial snapshot.',
+              guard: 'hasBase',
+              target: 'backup',
+              actions: ['followLeader', 'dropPartialSnapshot'],
+            },
+            {
+              description: 'Fetches the first snapshot from the new leader.',
+              target: 'catchingUp',
+              reenter: true,
+              actions: 'followLeader',
+            },
+          ],
+          'replica.chunk': {
+            description: 'InstallSnapshot: stores a chunk.',
+            guard: 'isFromLeader',
+            actions: 'receiveChunk',
+          },
+          'replica.request': {
+            description: 'Client request: forwards it to the leader.',
+            actions: 'forwardRequest',
+          },
         },
       },
-    },
-    primary: {
-      description: 'Raft leader: orders commands and sends AppendEntries.',
-      exit: 'writeUnsent',
-      on: {
-        'election.elected': [
-          { description: 'Ignores the election result of an older term.', guard: 'isStale' },
-          {
-            description: 'Re-elected: appends the first entry of the new term.',
-            guard: 'isSelfElected',
-            actions: 'openTerm',
+      primary: {
+        description: 'Raft leader: orders commands and sends AppendEntries.',
+        exit: 'writeUnsent',
+        on: {
+          'election.elected': [
+            { description: 'Ignores the election result of an older term.', guard: 'isStale' },
+            {
+              description: 'Re-elected: appends the first entry of the new term.',
+              guard: 'isSelfElected',
+              actions: 'openTerm',
+            },
+            { description: 'Follows the new leader.', target: 'backup', actions: 'followLeader' },
+          ],
+          'election.lost': { description: 'This node has stepped down.', target: 'backup' },
+          'election.advanced': {
+            description: "A higher term ends this node's leadership.",
+            target: 'backup',
+            actions: 'advanceTerm',
           },
-          { description: 'Follows the new leader.', target: 'backup', actions: 'followLeader' },
-        ],
-        'election.lost': { description: 'This node has stepped down.', target: 'backup' },
-        'election.advanced': {
-          description: "A higher term ends this node's leadership.",
-          target: 'backup',
-          actions: 'advanceTerm',
-        },
-        'storage.written': {
-          description: 'Entries are on disk, and count towards the majority.',
-          guard: 'isOwnWrite',
-          actions: ['recordDurableIndex', 'handleWriteCompleted'],
-        },
-        'replica.propose': {
-          description: 'Forwarded client request: validates and appends the command.',
-          actions: 'propose',
-        },
-        'replica.request': {
-          description: 'Local client request: validates and appends the command.',
-          actions: 'propose',
-        },
-        'merge.part': {
-          description: 'Appends what is new in a part of a state transfer.',
-          actions: 'receiveTransfer',
-        },
-        'replica.ack': {
-          description: 'AppendEntries succeeded: commits what a majority has.',
-          guard: 'isCurrentTerm',
-          actions: 'handleAck',
-        },
-        'replica.nack': {
-          description: 'AppendEntries failed: resends entries, or reports lost ones.',
-          guard: 'isCurrentTerm',
-          actions: 'handleNack',
-        },
-        'replica.fetch': {
-          description: 'InstallSnapshot: sends the requested chunk.',
-          actions: 'sendChunk',
-        },
-        'detector.beat': {
-          description: 'Follower heartbeat: tracks how far its log matches.',
-          actions: 'handleFollowerHeartbeat',
-        },
-        'node.stopping': { description: 'The node is stopping.', target: 'draining' },
-        'node.resigning': {
-          description: 'The leader is asked to step down.',
-          target: 'draining',
-        },
-      },
-    },
-    /**
-     * The node is still the leader but accepts no new commands, so that followers can catch up
-     * before the leadership transfer (Raft dissertation, section 3.10).
-     */
-    draining: {
-      description: 'Stopping or resigning leader: lets the followers catch up.',
-      entry: 'resendUncommitted',
-      initial: 'waiting',
-      on: {
-        'election.elected': [
-          { description: 'Ignores the election result of an older term.', guard: 'isStale' },
-          {
-            description: 'Re-elected: appends the first entry of the new term.',
-            guard: 'isSelfElected',
+          'storage.written': {
+            description: 'Entries are on disk, and count towards the majority.',
+            guard: 'isOwnWrite',
+            actions: ['recordDurableIndex', 'handleWriteCompleted'],
+          },
+          'replica.propose': {
+            description: 'Forwarded client request: validates and appends the command.',
+            actions: 'propose',
+          },
+          'replica.request': {
+            description: 'Local client request: validates and appends the command.',
+            actions: 'propose',
+          },
+          ...extension.onLeader,
+          'replica.ack': {
+            description: 'AppendEntries succeeded: commits what a majority has.',
+            guard: 'isCurrentTerm',
+            actions: 'handleAck',
+          },
+          'replica.nack': {
+            description: 'AppendEntries failed: resends entries, or reports lost ones.',
+            guard: 'isCurrentTerm',
+            actions: 'handleNack',
+          },
+          'replica.fetch': {
+            description: 'InstallSnapshot: sends the requested chunk.',
+            actions: 'sendChunk',
+          },
+          'detector.beat': {
+            description: 'Follower heartbeat: tracks how far its log matches.',
+            actions: 'handleFollowerHeartbeat',
+          },
+          'node.stopping': { description: 'The node is stopping.', target: 'draining' },
+          'node.resigning': {
+            description: 'The leader is asked to step down.',
             target: 'draining',
-            reenter: true,
-            actions: 'openTerm',
           },
-          { description: 'Follows the new leader.', target: 'backup', actions: 'followLeader' },
-        ],
-        'election.lost': { description: 'This node has stepped down.', target: 'backup' },
-        'election.advanced': {
-          description: "A higher term ends this node's leadership.",
-          target: 'backup',
-          actions: 'advanceTerm',
-        },
-        'storage.written': {
-          description: 'Entries are on disk, and count towards the majority.',
-          guard: 'isOwnWrite',
-          actions: ['recordDurableIndex', 'handleWriteCompleted'],
-        },
-        'replica.request': {
-          description: 'Client request: rejected during the leadership transfer.',
-          actions: 'rejectAsFollower',
-        },
-        'replica.ack': {
-          description: 'AppendEntries succeeded: commits what a majority has.',
-          guard: 'isCurrentTerm',
-          actions: 'handleAck',
-        },
-        'replica.nack': {
-          description: 'AppendEntries failed: resends entries, or reports lost ones.',
-          guard: 'isCurrentTerm',
-          actions: 'handleNack',
-        },
-        'replica.fetch': {
-          description: 'InstallSnapshot: sends the requested chunk.',
-          actions: 'sendChunk',
-        },
-        'detector.beat': {
-          description: 'Follower heartbeat: tracks how far its log matches.',
-          actions: 'handleFollowerHeartbeat',
         },
       },
-      states: {
-        waiting: {
-          description: 'Waits for a voter to acknowledge all entries.',
-          always: {
-            description: 'A voter has all entries, or there is no other voter.',
-            guard: 'isDrained',
-            target: 'drained',
+      /**
+       * The node is still the leader but accepts no new commands, so that followers can catch up
+       * before the leadership transfer (Raft dissertation, section 3.10).
+       */
+      draining: {
+        description: 'Stopping or resigning leader: lets the followers catch up.',
+        entry: 'resendUncommitted',
+        initial: 'waiting',
+        on: {
+          'election.elected': [
+            { description: 'Ignores the election result of an older term.', guard: 'isStale' },
+            {
+              description: 'Re-elected: appends the first entry of the new term.',
+              guard: 'isSelfElected',
+              target: 'draining',
+              reenter: true,
+              actions: 'openTerm',
+            },
+            { description: 'Follows the new leader.', target: 'backup', actions: 'followLeader' },
+          ],
+          'election.lost': { description: 'This node has stepped down.', target: 'backup' },
+          'election.advanced': {
+            description: "A higher term ends this node's leadership.",
+            target: 'backup',
+            actions: 'advanceTerm',
           },
-          after: {
-            drain: {
-              description: 'Catch-up timeout: transfers leadership anyway.',
+          'storage.written': {
+            description: 'Entries are on disk, and count towards the majority.',
+            guard: 'isOwnWrite',
+            actions: ['recordDurableIndex', 'handleWriteCompleted'],
+          },
+          'replica.request': {
+            description: 'Client request: rejected during the leadership transfer.',
+            actions: 'rejectAsFollower',
+          },
+          'replica.ack': {
+            description: 'AppendEntries succeeded: commits what a majority has.',
+            guard: 'isCurrentTerm',
+            actions: 'handleAck',
+          },
+          'replica.nack': {
+            description: 'AppendEntries failed: resends entries, or reports lost ones.',
+            guard: 'isCurrentTerm',
+            actions: 'handleNack',
+          },
+          'replica.fetch': {
+            description: 'InstallSnapshot: sends the requested chunk.',
+            actions: 'sendChunk',
+          },
+          'detector.beat': {
+            description: 'Follower heartbeat: tracks how far its log matches.',
+            actions: 'handleFollowerHeartbeat',
+          },
+        },
+        states: {
+          waiting: {
+            description: 'Waits for a voter to acknowledge all entries.',
+            always: {
+              description: 'A voter has all entries, or there is no other voter.',
+              guard: 'isDrained',
               target: 'drained',
             },
+            after: {
+              drain: {
+                description: 'Catch-up timeout: transfers leadership anyway.',
+                target: 'drained',
+              },
+            },
           },
+          drained: { description: 'Requests the leadership transfer.', entry: 'emitDrained' },
         },
-        drained: { description: 'Requests the leadership transfer.', entry: 'emitDrained' },
       },
     },
-  },
-});
+  });

@@ -33,9 +33,9 @@
  *   cluster.
  */
 import { and, assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
+import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import type { LocalClock } from '../../../protocol/cluster/time-base.ts';
 import type { Timing } from '../../../protocol/cluster/timing.ts';
-import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/district/events/event.ts';
 import { boundAt, type Estimate, type Sample, withEstimate } from './clock-estimate.ts';
 
 /** Maximum number of pending time requests, enough to cover the last few seconds. */

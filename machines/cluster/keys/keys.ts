@@ -13,10 +13,10 @@
  * none. A longer interval would instead delay a revocation after an outage.
  */
 import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
+import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import type { KeyStatus } from '../../../protocol/cluster/key-records.ts';
 import { ALL } from '../../../protocol/cluster/requests.ts';
 import { digestOf } from '../../../protocol/digest.ts';
-import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/district/events/event.ts';
 
 /** A process that has missed a record gets it within this interval and the spread below. */
 const REPORT_INTERVAL_MS = 1_500;

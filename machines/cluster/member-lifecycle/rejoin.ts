@@ -17,11 +17,11 @@
  * (`machines/cluster/membership/membership-view.ts`). `runtime/cluster-member/rejoin-watch.ts` runs the machine.
  */
 import { assertEvent, assign, emit, setup } from 'xstate';
+import type { FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import { VIEW_MAX } from '../../../protocol/cluster/membership-messages.ts';
 import { VOLATILE_STORE } from '../../../protocol/cluster/roster.ts';
 import { lan } from '../../../protocol/cluster/timing.ts';
-import type { FactOf, InboundMessageOf } from '../../../protocol/district/events/event.ts';
 import { type Pairs, valueAt, withoutPair, withPair } from '../../collections/immutable-map.ts';
 import { isUpToDate, type LogEnd } from '../consensus/quorum.ts';
 

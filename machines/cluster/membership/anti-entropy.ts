@@ -14,8 +14,8 @@
  * Rejected alternative: sending the whole view on every mismatch.
  */
 
+import type { Emitted, InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import { VIEW_MAX } from '../../../protocol/cluster/membership-messages.ts';
-import type { Emitted, InboundMessageOf } from '../../../protocol/district/events/event.ts';
 import { valueAt } from '../../collections/immutable-map.ts';
 import { type Context, isSelf, type Step, sizeOf } from './membership-state.ts';
 import { addToView, checkDeparture, checksumWithout } from './membership-view.ts';

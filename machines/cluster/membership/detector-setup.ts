@@ -1,11 +1,11 @@
 /** The events, delays, guards and actions of the statechart in `detector.ts`. */
 import { assertEvent, enqueueActions, setup } from 'xstate';
+import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import { VIEW_MAX } from '../../../protocol/cluster/membership-messages.ts';
+import type { Send } from '../../../protocol/cluster/requests.ts';
 import { ALL } from '../../../protocol/cluster/requests.ts';
 import type { Timing } from '../../../protocol/cluster/timing.ts';
-import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/district/events/event.ts';
-import type { Send } from '../../../protocol/district/events/requests.ts';
 import {
   lookUp,
   type Pairs,

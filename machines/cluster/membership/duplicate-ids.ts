@@ -9,7 +9,7 @@
  * peers. The node that has been connected for a much shorter time is the duplicate. Only the
  * challenged node makes this decision, so exactly one of the two continues.
  */
-import type { Emitted, InboundMessageOf } from '../../../protocol/district/events/event.ts';
+import type { Emitted, InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import {
   type Announce,
   type Context,

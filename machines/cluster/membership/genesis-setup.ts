@@ -1,15 +1,19 @@
 /** The events, delays, guards and actions of the statechart in `genesis.ts`. */
+
 import { and, assertEvent, assign, emit, enqueueActions, not, setup } from 'xstate';
-import { createClusterName, parseClusterRank } from '../../../protocol/cluster/cluster-name.ts';
+import {
+  compareGenerations,
+  createClusterName,
+  parseClusterRank,
+} from '../../../protocol/cluster/cluster-name.ts';
+import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import type { Ballot, Proposal } from '../../../protocol/cluster/membership-messages.ts';
+import type { Message } from '../../../protocol/cluster/messages.ts';
 import { ALL } from '../../../protocol/cluster/requests.ts';
 import type { Timing } from '../../../protocol/cluster/timing.ts';
-import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/district/events/event.ts';
-import type { Message } from '../../../protocol/district/events/messages.ts';
 import { type Pairs, valueAt, withoutPair, withPair } from '../../collections/immutable-map.ts';
 import { countVoters, OPERATED_VOTERS, type VoterPolicy } from '../voter-policy.ts';
-import { isPreferred, type Sighting } from './cluster-preference.ts';
 import {
   addAcceptance,
   compareBallots,
@@ -22,6 +26,20 @@ import {
   type Tally,
   withNode,
 } from './genesis-ballot.ts';
+
+/** What one node has announced about its cluster. */
+export interface Sighting {
+  readonly group: string;
+  readonly hasLeader: boolean;
+  /** True if another cluster has retired the node, which shows that the other is the district. */
+  readonly isRetired: boolean;
+}
+
+/** Chooses among several clusters: a node that is not retired, then a leader, then a recovered cluster. */
+export const isPreferred = (a: Sighting, b: Sighting): boolean =>
+  (Number(b.isRetired) - Number(a.isRetired) ||
+    Number(a.hasLeader) - Number(b.hasLeader) ||
+    compareGenerations(a.group, b.group)) > 0;
 
 export interface GenesisInput {
   readonly id: string;

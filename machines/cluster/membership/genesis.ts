@@ -21,7 +21,7 @@
  * it, so that it can elect a leader. The initial voters are chosen from the nodes that sent a
  * promise, because those nodes can both send and receive. Nodes that discover an existing cluster
  * join it as learners. An observer joins the best cluster that has responded during its duplicate id
- * check (`cluster-preference.ts`), so that a command does not go to whichever responds first.
+ * check (`isPreferred`), so that a command does not go to whichever responds first.
  *
  * A node that lacks a required feature would be refused as a member, so it must not become an initial
  * voter. It does not count among the discovered nodes, and its ballots and responses are ignored.

@@ -1,12 +1,12 @@
 /** The events, delays, guards and actions of the statechart in `membership.ts`. */
 import { assertEvent, assign, emit, enqueueActions, not, setup } from 'xstate';
+import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import {
   INCARNATION_BUMPS_MAX,
   INCARNATION_STABLE_MS,
 } from '../../../protocol/cluster/incarnation.ts';
 import { ALL_TO_ALL_MAX } from '../../../protocol/cluster/membership-messages.ts';
 import { contractDigest } from '../../../protocol/cluster/timing.ts';
-import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/district/events/event.ts';
 import { valueAt } from '../../collections/immutable-map.ts';
 import {
   compareView,

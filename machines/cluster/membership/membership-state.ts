@@ -1,13 +1,12 @@
 /** The membership machine's context, and the messages that describe this node. */
 
-import type { Only } from '../../../protocol/cluster/event.ts';
+import type { Emitted, InboundMessageOf, Only } from '../../../protocol/cluster/event.ts';
 import { ALL_TO_ALL_MAX } from '../../../protocol/cluster/membership-messages.ts';
+import type { Message } from '../../../protocol/cluster/messages.ts';
+import type { Send } from '../../../protocol/cluster/requests.ts';
 import { ALL } from '../../../protocol/cluster/requests.ts';
 import type { Contract, Timing } from '../../../protocol/cluster/timing.ts';
 import type { ContractState } from '../../../protocol/cluster/timing-change.ts';
-import type { Emitted, InboundMessageOf } from '../../../protocol/district/events/event.ts';
-import type { Message } from '../../../protocol/district/events/messages.ts';
-import type { Send } from '../../../protocol/district/events/requests.ts';
 import type { Pairs } from '../../collections/immutable-map.ts';
 import type { Digests } from './compatible-contracts.ts';
 

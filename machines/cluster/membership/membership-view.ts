@@ -3,11 +3,10 @@
  * Pure helper functions for `membership.ts`.
  */
 
-import type { Only } from '../../../protocol/cluster/event.ts';
+import type { Emitted, FactOf, InboundMessageOf, Only } from '../../../protocol/cluster/event.ts';
 import { VIEW_MAX } from '../../../protocol/cluster/membership-messages.ts';
 import { isOutdatedNode } from '../../../protocol/cluster/required-features.ts';
 import { contractDifferences, contractDigest } from '../../../protocol/cluster/timing.ts';
-import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/district/events/event.ts';
 import {
   lookUp,
   valueAt,

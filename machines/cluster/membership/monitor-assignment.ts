@@ -3,10 +3,9 @@
  * relays of indirect probes, and builds dead notices. Pure helper functions for `detector.ts`.
  */
 
-import type { Only } from '../../../protocol/cluster/event.ts';
+import type { Emitted, Only } from '../../../protocol/cluster/event.ts';
+import type { Send } from '../../../protocol/cluster/requests.ts';
 import { ALL } from '../../../protocol/cluster/requests.ts';
-import type { Emitted } from '../../../protocol/district/events/event.ts';
-import type { Send } from '../../../protocol/district/events/requests.ts';
 import { lookUp, sortedKeys } from '../../collections/immutable-map.ts';
 import { type HeartbeatPlan, type PlanInput, planHeartbeats } from './heartbeat-plan.ts';
 import { findEntry, monitorsOf } from './monitor-ring.ts';

@@ -19,8 +19,8 @@ import {
   transition,
 } from 'xstate';
 import { assert } from '../../../protocol/assert.ts';
+import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Timing } from '../../../protocol/cluster/timing.ts';
-import type { Emitted } from '../../../protocol/district/events/event.ts';
 import { lookUp } from '../../collections/immutable-map.ts';
 import { buildProbe, type MonitoringState } from './monitor-assignment.ts';
 import { type IntervalStats, phiAfter } from './phi-accrual.ts';

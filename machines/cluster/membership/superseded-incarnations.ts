@@ -13,9 +13,9 @@
  * (`protocol/cluster/incarnation.ts`).
  */
 
+import type { FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import { INCARNATION_STEP_MAX } from '../../../protocol/cluster/incarnation.ts';
-import type { FactOf, InboundMessageOf } from '../../../protocol/district/events/event.ts';
-import type { Send } from '../../../protocol/district/events/requests.ts';
+import type { Send } from '../../../protocol/cluster/requests.ts';
 import { type Announce, type Context, isOwnDistrict, type Step } from './membership-state.ts';
 
 type IncarnationReport =

@@ -18,6 +18,7 @@
  * that. A read instead takes the path of an event.
  */
 import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
+import type { MemberCommand } from '../../../protocol/cluster/member-commands.ts';
 import {
   type Batch,
   EMPTY_LEDGER,
@@ -26,14 +27,13 @@ import {
   RECEIPTS_MAX,
 } from '../../../protocol/cluster/replicated-actor.ts';
 import { lan } from '../../../protocol/cluster/timing.ts';
-import type { Command } from '../../../protocol/district/log/log-commands.ts';
 
 /** An entry never displaces its own receipts, and they leave room for the state in a frame. */
 const ENTRY_BATCHES_MAX = RECEIPTS_MAX / 4;
 /** A batch that finds the inbox full is dropped, and its sender repeats it. */
 const INBOX_BATCHES_MAX = 256;
 
-type ActorCommand = Extract<Command, { kind: 'actor.commit' }>;
+type ActorCommand = Extract<MemberCommand, { kind: 'actor.commit' }>;
 /** What a run of the machine contributes to an entry. */
 export type RunResult = Pick<ActorCommand, 'text' | 'receipts'>;
 

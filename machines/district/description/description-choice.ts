@@ -19,12 +19,12 @@ import { hasSameNodes, hasSameWiring } from '../../../protocol/district/change/w
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { CommandRecord, State } from '../../../protocol/district/log/log-commands.ts';
 import { descriptionOf } from '../../../protocol/district/log/roster.ts';
+import type { StoredLog } from '../../../protocol/district/log/stored-log.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
-import type { StoredLog } from '../../cluster/consensus/replica-state.ts';
+import { findStoredEnd } from '../../cluster/consensus/stored-log.ts';
 import { findChangeover } from '../commands/changeovers.ts';
 import { isDisputed, isUndecided, keptDescriptionOf } from '../commands/merge-records.ts';
 import { apply, initialState } from '../replicated-state/apply-command.ts';
-import { findStoredEnd } from '../replicated-state/log-replay.ts';
 
 /** What a district says about a node and its intersection, apart from the agreed description. */
 export interface Conditions {

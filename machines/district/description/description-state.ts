@@ -10,7 +10,7 @@ import type { Intersection } from '../../../protocol/district/district.ts';
 import type { State } from '../../../protocol/district/log/log-commands.ts';
 import { isShared, nodesOf } from '../../../protocol/district/queries.ts';
 import { suggestCommand } from '../../../protocol/suggested-command.ts';
-import { isSuperseded } from '../replicated-state/log-replay.ts';
+import { isSuperseded } from '../../cluster/consensus/stored-log.ts';
 import {
   type AgreedDescription,
   bindingOf,

@@ -10,11 +10,7 @@ import type { Intersection } from '../../../protocol/district/district.ts';
 import type { InboundMessageOf } from '../../../protocol/district/events/event.ts';
 import type { State } from '../../../protocol/district/log/log-commands.ts';
 import type { Order } from '../../../protocol/district/log/operator-orders.ts';
-
-export interface LogPosition {
-  readonly index: number;
-  readonly term: number;
-}
+import type { LogPosition } from '../../cluster/consensus/log.ts';
 
 export interface Answer extends LogPosition {
   readonly cluster: string;

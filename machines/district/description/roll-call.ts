@@ -16,7 +16,8 @@
 
 import { digestOf } from '../../../protocol/digest.ts';
 import type { InboundMessageOf } from '../../../protocol/district/events/event.ts';
-import { isOvertaken, type LogPosition, toAnswer } from './peer-answers.ts';
+import type { LogPosition } from '../../cluster/consensus/log.ts';
+import { isOvertaken, toAnswer } from './peer-answers.ts';
 import type { StoreStatus } from './startup-status.ts';
 
 /** How many rounds an answer stays valid for, so that a lost message does not void the others. */

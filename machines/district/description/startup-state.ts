@@ -2,7 +2,8 @@
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
-import type { Answer, LogPosition } from './peer-answers.ts';
+import type { LogPosition } from '../../cluster/consensus/log.ts';
+import type { Answer } from './peer-answers.ts';
 import { NO_ROLL_CALL, type RollCall } from './roll-call.ts';
 import {
   followsFileIfAlone,

@@ -4,8 +4,8 @@
  * The reported status is a function of it and of the state of `startup.ts`.
  */
 import type { Write } from '../../../protocol/cluster/requests.ts';
+import type { StoredLog } from '../../../protocol/district/log/stored-log.ts';
 import type { StartupStatus } from '../../../protocol/district/status/startup-status.ts';
-import type { StoredLog } from '../../cluster/consensus/replica-state.ts';
 import type { AgreedDescription } from './description-choice.ts';
 
 /** The statuses that follow from the store and the log. The verifier and the wait for a peer add the others. */

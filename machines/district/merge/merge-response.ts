@@ -1,19 +1,18 @@
 /** Decides how the leader of a cluster responds to a node of another cluster that asks to join. */
 
-import { compareGenerations, ranksAbove } from '../../../protocol/cluster/cluster-name.ts';
 import { isRetired } from '../../../protocol/cluster/roster.ts';
 import type { InboundMessageOf } from '../../../protocol/district/events/event.ts';
 import type { Command, CommandRecord, State } from '../../../protocol/district/log/log-commands.ts';
 import type { Merges } from '../../../protocol/district/log/merge-record.ts';
 import { intersectionsOf } from '../../../protocol/district/log/roster.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
+import { needsDirection } from '../../cluster/merge/merge-direction.ts';
 import { digestDescription } from '../commands/file-values.ts';
 import { stopsSignals } from '../commands/overrides.ts';
 import { toRecords, toValues } from '../registers/register-values.ts';
 import { findOutdatedMember } from './transfer/outdated-members.ts';
 import {
   computeWeight,
-  countMembers,
   hasReceipt,
   listCommandValues,
   type Source,
@@ -44,7 +43,6 @@ const NOT_HELD =
 const LEADER_WAITS =
   'the leader of the other cluster still waits for its district: if this cluster is the district, ' +
   'check the network, then start its voters or recover it; otherwise start that leader without --wait-for-district';
-const SMALLER = 'A smaller cluster has a leader, but this member waits for its stored one';
 
 const findServed = (state: State, node: string) =>
   intersectionsOf(state).find((one) => nodesOf(one).includes(node));
@@ -64,12 +62,12 @@ const isUnlisted = (from: string, follows: string[], { merges, held }: Committed
  * or need not be, and the node that asks may move.
  */
 const decideDirection = (
-  { group, wanted, weight = 0, version, isLeaderless }: Request,
+  request: Request,
   own: Source,
   committed: CommittedMerges,
 ): MergeResponse | undefined => {
-  if (isLeaderless || compareGenerations(wanted, group) !== 0 || !ranksAbove(wanted, group))
-    return undefined;
+  if (!needsDirection(request)) return undefined;
+  const { group, weight = 0, version } = request;
   const { state } = own;
   const decided = committed.merges.directions.find((one) => one.group === group);
   if (decided?.yields) return {};
@@ -79,36 +77,6 @@ const decideDirection = (
   const yields = own.lacksFiles === true || weight > computeWeight(own);
   const command: Command = { kind: 'merge.record', direction: { group, yields } };
   return { command, ...(version && !yields && { reply: 'invite' }) };
-};
-
-/**
- * True if the member that asks has a stored cluster that is larger, and may still elect a leader. It
- * cannot once it has begun to move here. Its majority must also consist of voters that can return:
- * those that have a store on disk, and are not on this roster.
- */
-const keepsItsCluster = (
-  { group, weight = 0, storedVoters = [], voterCount = 0 }: Request,
-  { state }: Source,
-  committed: CommittedMerges,
-): boolean => {
-  const hasYielded = committed.merges.directions.some((one) => one.group === group && !one.yields);
-  const remaining = storedVoters.filter((id) => state.members.every(({ node }) => node !== id));
-  return (
-    !hasYielded && countMembers(weight) > state.members.length && 2 * remaining.length > voterCount
-  );
-};
-
-/**
- * The members of an application's cluster hand nothing over, so only the direction is decided. Their
- * roster keeps the ids of past processes, so outdated ones matter only if they suspend the registers,
- * without which no direction can be recorded.
- */
-export const decideMemberResponse: typeof decideResponse = (request, own, committed) => {
-  if (keepsItsCluster(request, own, committed)) return { reply: 'refuse', reason: SMALLER };
-  const undecided = decideDirection(request, own, committed);
-  if (!undecided) return { reply: 'welcome' };
-  const outdated = !own.state.registers && findOutdatedMember(own.state);
-  return outdated ? { reply: 'refuse', reason: outdated } : undecided;
 };
 
 /** @param own The state at the end of the leader's log. */

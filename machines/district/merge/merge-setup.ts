@@ -1,15 +1,23 @@
 /** The events, delays, guards and actions of the statechart in `merge.ts`. */
-import { and, assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
-import { compareGenerations, ranksAbove } from '../../../protocol/cluster/cluster-name.ts';
+import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import type { Stamped } from '../../../protocol/cluster/event.ts';
-import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import { ALL, type Write } from '../../../protocol/cluster/requests.ts';
-import { VOLATILE_STORE } from '../../../protocol/cluster/roster.ts';
 import type { Timing } from '../../../protocol/cluster/timing.ts';
 import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/district/events/event.ts';
 import type { Message } from '../../../protocol/district/events/messages.ts';
-import type { StoredLog } from '../../cluster/consensus/replica-state.ts';
-import { applyLogWrite, replayLog } from '../../cluster/consensus/stored-log.ts';
+import type { StoredLog } from '../../../protocol/district/log/stored-log.ts';
+import { applyLogWrite } from '../../cluster/consensus/stored-log.ts';
+import type { Standing } from '../../cluster/merge/merge-direction.ts';
+import {
+  buildBlockedEvents,
+  computeLeaderTimeoutMs,
+  isFromTarget,
+  isLeaderless,
+  isMergeTarget,
+  isOtherLedCluster,
+  LEADERLESS,
+  UNBLOCK_TIMER_ID,
+} from '../../cluster/merge/merge-direction.ts';
 import { mergesOf } from '../commands/merge-records.ts';
 import {
   applyStartupWrite,
@@ -21,8 +29,9 @@ import {
 } from '../description/startup-status.ts';
 import type { StoredCountdowns } from '../orders/countdowns.ts';
 import { pendingAdded, type StoredOrders } from '../orders/stored-orders.ts';
+import { replayLog } from '../replicated-state/log-replay.ts';
 import { type Carried, listFollowed, pendingCarried, selectCarried } from './carried.ts';
-import { type CommittedMerges, decideMemberResponse, decideResponse } from './merge-response.ts';
+import { type CommittedMerges, decideResponse } from './merge-response.ts';
 import {
   buildParts,
   computeWeight,
@@ -41,11 +50,6 @@ export interface MergeInput extends StatusInput {
   readonly store?: string;
   /** The id of the node's intersection. An observer has none, and hands nothing over. */
   readonly intersection?: string;
-  readonly isApplicationMember?: boolean;
-  /** True for an application's member whose store is on a disk. */
-  readonly isStoredMember?: boolean;
-  /** True if the log holds an application's state, which no merge could combine with another. */
-  readonly neverMerges?: boolean;
   readonly stored?: StartupRecord & {
     readonly log: StoredLog;
     readonly orders?: StoredCountdowns;
@@ -55,21 +59,13 @@ export interface MergeInput extends StatusInput {
   };
 }
 
-export interface Context extends Omit<MergeInput, 'stored' | keyof StatusInput> {
+export interface Context extends Omit<MergeInput, 'stored' | keyof StatusInput>, Standing {
   readonly status: StoreStatus;
   /**
    * This node's reply address. It is sent with the merge request, because the other cluster's
    * leader may not know it.
    */
   readonly address: { readonly host: string; readonly port: number } | null;
-  readonly group: string;
-  /** The voters before the first entry of the log. */
-  readonly firstVoters: readonly Voter[];
-  readonly leader: string | null;
-  /** Local time since which this node has had no leader. */
-  readonly leaderlessSinceAt: number;
-  /** The cluster to which this node has sent a merge request. */
-  readonly targetCluster: string;
   /** Local time at which this node last chose `targetCluster`. */
   readonly askedAt: number;
   /** What a reset would erase: the stored log, including the writes that are in progress. */
@@ -92,48 +88,12 @@ export type Events =
 
 const RESET_TICKET = 1;
 const RETIREMENT_TICKET = 2;
-const UNBLOCK_TIMER_ID = 'merge:unblock';
-/** A merge no longer counts as blocked if no attempt has failed for this many announcements. */
-const UNBLOCK_ANNOUNCEMENTS = 4;
-
-const LEADERLESS =
-  'this recovered cluster has no leader: check the network and start its voters; if they are lost, repeat the recovery';
-
-const REPLICATED = 'the states of two replicated actors cannot be merged';
-
-const computeLeaderTimeoutMs = ({ timing }: Context) =>
-  timing.electionTimeoutMs + timing.heartbeatTimeoutMs;
-
-const isLeaderless = (context: Context, now: number) =>
-  context.leader === null && now - context.leaderlessSinceAt >= computeLeaderTimeoutMs(context);
-
-/** True if this node may ask to join the cluster `other`, which is known to have a leader. */
-const canMergeInto = (context: Context, other: string, now: number) =>
-  ranksAbove(other, context.group) ||
-  context.committed.merges.directions.some(({ group, yields }) => group === other && yields) ||
-  (isLeaderless(context, now) && compareGenerations(other, context.group) >= 0);
-
-const isOtherLedCluster = (context: Context, { group, leader }: FactOf<'membership.sighted'>) =>
-  group !== '' && group !== context.group && leader !== undefined;
-
-const isFromTarget = (context: Context, { group, at }: { group: string; at: number }) =>
-  group === context.targetCluster && canMergeInto(context, group, at);
 
 const readSource = ({ log, group, status }: Context): Source => ({
   ...replayLog(log),
   group,
   lacksFiles: withholdsFile(status),
 });
-
-const describeVoters = ({ log, firstVoters }: Context) => {
-  const { voters, members } = replayLog(log, firstVoters).state;
-  const isStored = (id: string) =>
-    members.some(({ node, features }) => node === id && !features?.includes(VOLATILE_STORE));
-  return {
-    storedVoters: voters.map(({ node }) => node).filter(isStored),
-    voterCount: voters.length,
-  };
-};
 
 const holdsCommands = (context: Context) =>
   context.intersection !== undefined && listCommandValues(readSource(context)).length > 0;
@@ -144,16 +104,10 @@ export const mergeSetup = setup({
   guards: {
     isMergeTarget: ({ context, event }) => {
       assertEvent(event, 'membership.sighted');
-      if (!isOtherLedCluster(context, event)) return false;
-      // A node that has no log yet would understate how established its cluster is.
-      const { log, store, group } = context;
-      const awaitsLog = store !== undefined && !log.base && log.entries.length === 0;
-      const needsWeight =
-        compareGenerations(event.group, group) === 0 && !isLeaderless(context, event.at);
-      return !(awaitsLog && needsWeight) && canMergeInto(context, event.group, event.at);
+      const { log, store } = context;
+      const lacksWeight = store !== undefined && !log.base && log.entries.length === 0;
+      return isMergeTarget(context, event, { lacksWeight });
     },
-    neverMerges: ({ context }) => context.neverMerges === true,
-    isForbiddenTarget: and(['neverMerges', 'isMergeTarget']),
     /** True for an observer whose cluster has a retired leader, or a retired node and no leader. */
     observesRetiredNode: ({ context, event }) => {
       assertEvent(event, 'membership.sighted');
@@ -260,10 +214,7 @@ export const mergeSetup = setup({
           version: versionOf(source),
           follows: listFollowed(source, { id, intersection }),
         }),
-        ...(isLeaderless(context, askedAt) && {
-          isLeaderless: true,
-          ...(context.isStoredMember && describeVoters(context)),
-        }),
+        ...(isLeaderless(context, askedAt) && { isLeaderless: true }),
       };
       enqueue.emit({ type: 'wire.send', to: ALL, message });
     }),
@@ -294,13 +245,12 @@ export const mergeSetup = setup({
       assertEvent(event, 'merge.ask');
       const { district, address, store = '', committed } = context;
       const { merges, index, term } = committed;
-      const decide = context.isApplicationMember ? decideMemberResponse : decideResponse;
       const {
         command,
         reply,
         reason = '',
         retirement = [],
-      } = decide(event, readSource(context), committed);
+      } = decideResponse(event, readSource(context), committed);
       if (command) enqueue.emit({ type: 'replica.request', owner: 'merge', ticket: 1, command });
       if (!reply || !address) return;
       const version = event.version && findCoveringVersion(merges, event.group, event.version);
@@ -315,11 +265,8 @@ export const mergeSetup = setup({
     }),
     reportBlocked: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, ['membership.sighted', 'merge.refuse']);
-      const ownReason = context.neverMerges ? REPLICATED : LEADERLESS;
-      const reason = event.type === 'merge.refuse' ? event.reason : ownReason;
-      const atMs = event.at + UNBLOCK_ANNOUNCEMENTS * context.timing.announceMs;
-      enqueue.emit({ type: 'merge.blocked', group: event.group, reason });
-      enqueue.emit({ type: 'clock.wake', id: UNBLOCK_TIMER_ID, atMs });
+      const reason = event.type === 'merge.refuse' ? event.reason : LEADERLESS;
+      for (const emitted of buildBlockedEvents(context, event, reason)) enqueue.emit(emitted);
     }),
     persistRetirement: emit({
       type: 'storage.write' as const,

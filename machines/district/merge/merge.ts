@@ -3,16 +3,10 @@
  * one at a time, and each first hands over what its store holds. `registers/register-values.ts`
  * has the rule that decides what the merged cluster believes.
  *
- * *Direction.* A node asks to join a cluster whose name ranks higher (`cluster-name.ts`). Within one
- * generation, that cluster then decides in its log, once, which of the two yields: it does so itself
- * if the other is more established. There is one decision for each pair, so two clusters never yield
- * to each other. A node that has had no leader for longer than an election can take may join any
- * cluster, except one of an earlier generation. An application's member with a stored log is refused
- * by a smaller cluster, because the id of its own is a part of its fencing tokens. A member of a
- * replicated actor never asks.
+ * *Direction.* `machines/cluster/merge/merge-direction.ts` decides which of two clusters yields.
  *
  * *State transfer.* The node offers the state at the end of its stored log, because it cannot know
- * which entries are committed. The other leader appends what is new (`consensus/incoming-transfer.ts`), and
+ * which entries are committed. The other leader appends what is new (`transfer/incoming-transfer.ts`), and
  * confirms the state transfer's version once that is committed. The node moves only if that version
  * covers its log. Committing a state transfer changes a cluster's own digest, so two clusters
  * cannot both be erased in reliance on each other, and the cluster that commits the last transfer
@@ -34,7 +28,6 @@
  * records hold that one, and the store does not, because it must end with the key.
  *
  * Rejected alternatives:
- * - Comparing sizes on both sides. Sizes change, so two clusters could yield to each other.
  * - Staying apart whenever both sides have operator data. A command reaches only one cluster, so
  *   the remedy would need a site visit.
  * - Keeping the store id, because a voter of the old cluster would then return with an empty store.
@@ -59,7 +52,6 @@ export const mergeMachine = mergeSetup.createMachine({
     status,
     address: null,
     group: '',
-    firstVoters: [],
     leader: null,
     leaderlessSinceAt: 0,
     targetCluster: '',
@@ -129,7 +121,6 @@ export const mergeMachine = mergeSetup.createMachine({
           target: 'watching',
           actions: assign({
             group: ({ event }) => event.group,
-            firstVoters: ({ event }) => event.voters ?? [],
             leaderlessSinceAt: ({ event }) => event.at,
           }),
         },
@@ -139,11 +130,6 @@ export const mergeMachine = mergeSetup.createMachine({
       description: 'Watches for other clusters, and handles late merge responses.',
       on: {
         'membership.sighted': [
-          {
-            description: "Would have to give up an application's state: reports it.",
-            guard: 'isForbiddenTarget',
-            actions: 'reportBlocked',
-          },
           {
             description: 'Found another cluster that this node may join.',
             guard: 'isMergeTarget',

@@ -29,7 +29,8 @@
 import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/district/events/event.ts';
 import { isNetworkCall } from '../../../protocol/district/log/calls.ts';
-import { type LogPosition, skipReplay } from '../replicated-state/log-replay.ts';
+import type { LogPosition } from '../../cluster/consensus/log.ts';
+import { skipReplay } from '../replicated-state/log-replay.ts';
 import { ANSWER_TIMEOUT_MS } from './call-starts.ts';
 import {
   advanceAsFollower,

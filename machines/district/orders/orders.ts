@@ -27,8 +27,8 @@ import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { Emitted, FactOf } from '../../../protocol/district/events/event.ts';
 import type { Order } from '../../../protocol/district/log/operator-orders.ts';
+import { isSuperseded } from '../../cluster/consensus/stored-log.ts';
 import { isTimed } from '../commands/overrides.ts';
-import { isSuperseded } from '../replicated-state/log-replay.ts';
 import {
   type Countdowns,
   GRACE_STEP_MS,

@@ -13,8 +13,8 @@
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { Order } from '../../../protocol/district/log/operator-orders.ts';
 import type { StoredLog } from '../../../protocol/district/log/stored-log.ts';
+import { findStoredEnd } from '../../cluster/consensus/stored-log.ts';
 import { apply, initialState } from '../replicated-state/apply-command.ts';
-import { findStoredEnd } from '../replicated-state/log-replay.ts';
 
 export interface StoredOrders {
   readonly orders: readonly Order[];

@@ -1,41 +1,63 @@
 /**
  * What the district's commands require of the leader of the log, beyond Raft: which proposals it
- * refuses, what it appends by itself, and what it tells a follower that catches up.
+ * refuses, and what it appends by itself.
  */
 
-import { NODE_OUTDATED, ROSTER_DIFFERS } from '../../../protocol/cluster/refusal-codes.ts';
-import {
-  findMissingFeatures,
-  isOutdatedNode,
-} from '../../../protocol/cluster/required-features.ts';
-import { canonicalJson } from '../../../protocol/digest.ts';
+import { ROSTER_DIFFERS } from '../../../protocol/cluster/refusal-codes.ts';
+import { isOutdatedNode } from '../../../protocol/cluster/required-features.ts';
+import { digestOf } from '../../../protocol/digest.ts';
 import { decodeCommand } from '../../../protocol/district/log/decoded-command.ts';
 import {
   findFeaturesInUse,
   findUnableMembers,
   findUnsupported,
 } from '../../../protocol/district/log/features.ts';
-import type { Command, Entry, State } from '../../../protocol/district/log/log-commands.ts';
+import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import { ORDERS_CHANGED } from '../../../protocol/district/log/operator-orders.ts';
 import type { Origin } from '../../../protocol/district/log/registers.ts';
 import { findUnknownPlans } from '../../../protocol/district/plan-timetable.ts';
+import { type Log, lastIndexOf } from '../../cluster/consensus/log.ts';
+import type { Leader, Refusal } from '../../cluster/state-machine.ts';
 import { findRosterDifferences } from '../commands/admission.ts';
-import { findRenewal } from '../orders/call-entries.ts';
-import { listOrdersInForce, mayChangeOrders } from '../orders/missed-orders.ts';
-import { validateCommand } from '../replicated-state/apply-command.ts';
+import { apply, validateCommand } from '../replicated-state/apply-command.ts';
 import { buildRegistersBegin, mayEndUpgrade } from '../replicated-state/register-upgrade.ts';
 import { findOutdatedBase, isOutdatedOrder } from './derived-commands.ts';
 
-interface Leader {
-  readonly id: string;
-  /** The plans of the leader's district file. */
-  readonly planIds?: readonly string[] | undefined;
-  readonly log: { readonly offset: number; readonly entries: readonly Entry[] };
+export interface DistrictLeader extends Leader<Command> {
+  /** The plans of the leader's district file. If absent, a timetable may name any plan. */
+  readonly planIds?: readonly string[];
 }
+
+const isOnTimescale = (command: Command) =>
+  command.kind === 'timescale.open' ||
+  command.kind === 'right.grant' ||
+  command.kind === 'right.rest';
+
+export const refuseProposal = (
+  command: Command,
+  state: State,
+  leader: DistrictLeader,
+): Refusal | undefined => {
+  if (command.kind === 'registers.begin')
+    return { problems: ['only the leader begins the registers'] };
+  if (isOnTimescale(command) && command.term !== leader.term) {
+    // A command that grants a lease to show green may only be appended in the term in which the
+    // command was created. A new leader assumes that its predecessors proposed all such commands
+    // before its own term began, so it rejects any that arrive later.
+    const problem = `the command uses the leader clock of term ${command.term}, but the current term is ${leader.term}`;
+    return { problems: [problem] };
+  }
+  const problems = findProposalProblems(leader, state, command);
+  if (problems.length === 0) return undefined;
+  const code = findRefusalCode(state, command);
+  return { problems, ...(code !== undefined && { code }) };
+};
+
+type Checker = Pick<DistrictLeader, 'id' | 'planIds' | 'log'>;
 
 /** Returns the reasons to refuse a command. `state` includes the uncommitted entries. */
 export const findProposalProblems = (
-  leader: Leader,
+  leader: Checker,
   state: State,
   command: Command,
 ): readonly string[] => {
@@ -44,12 +66,12 @@ export const findProposalProblems = (
 };
 
 /** Returns the code of the refusal of a command, if a program can act on it. */
-export const findRefusalCode = (state: State, command: Command): string | undefined => {
+const findRefusalCode = (state: State, command: Command): string | undefined => {
   const problems = validateCommand(state, command);
   const decoded = decodeCommand(command);
   if (decoded.kind !== 'member.admit')
     return problems.length === 0 && isOutdatedOrder(state, command) ? ORDERS_CHANGED : undefined;
-  if (problems.length === 0) return isOutdatedNode(decoded) ? NODE_OUTDATED : undefined;
+  if (problems.length === 0) return undefined;
   const differences = findRosterDifferences(state, decoded);
   return problems.every((problem) => differences.includes(problem)) ? ROSTER_DIFFERS : undefined;
 };
@@ -59,14 +81,14 @@ export const findRefusalCode = (state: State, command: Command): string | undefi
  * is applied, so stored entries keep their effect.
  */
 const findObstacles = (
-  { id, planIds, log }: Leader,
+  { id, planIds, log }: Checker,
   state: State,
   command: Command,
 ): readonly string[] => {
   const decoded = decodeCommand(command);
   if (decoded.kind === 'member.admit') {
-    const missing = findMissingFeatures(decoded);
-    if (missing.length > 0) return missing;
+    // The cluster refuses an outdated node, with a code of its own.
+    if (isOutdatedNode(decoded)) return [];
     return [
       ...findFeaturesInUse(decoded, state, log.entries),
       ...findUnableMembers(state, command),
@@ -86,45 +108,40 @@ const findObstacles = (
   ];
 };
 
-/**
- * Returns the log index at which a node will find the admission that it repeats. Returns undefined if
- * the admission must be appended: the node is not registered like this, for example after a dismissal,
- * or it has already applied that entry and so waits for a new one.
- *
- * @param state The state after the whole log.
- * @param applied The index up to which the node may have applied the log.
- */
-export const findRepeatedAdmission = (
-  { offset, entries }: Leader['log'],
-  state: State,
-  command: Command,
-  applied: number,
-): number | undefined => {
-  if (command.kind !== 'district.admit') return undefined;
-  const text = canonicalJson(command);
-  const member = state.members.find(({ node }) => node === command.node);
-  if (canonicalJson({ ...member, kind: command.kind }) !== text) return undefined;
-  const position = entries.findLastIndex(
-    (entry) => entry.command.kind === command.kind && canonicalJson(entry.command) === text,
-  );
-  // An entry that has been compacted is in the snapshot at `offset`.
-  const index = offset + position + 1;
-  return index > applied ? index : undefined;
+/** Refuses to clear an expired call that has been renewed since, even by an uncommitted entry. */
+export const findRenewal = (log: Log<Command>, command: Command): string[] => {
+  if (command.kind !== 'preempt.clear' || command.unlessRenewedAfter === undefined) return [];
+  const { id, unlessRenewedAfter: index } = command;
+  if (index < log.offset) return [`preemption ${id} may have been renewed`];
+  const isRenewed = log.entries
+    .slice(index - log.offset)
+    .some(({ command: later }) => later.kind === 'preempt.call' && later.id === id);
+  return isRenewed ? [`preemption ${id} has been renewed`] : [];
 };
 
-/** Begins the registers if `command` has admitted or retired the last outdated member. */
-export const buildFollowUp = (
+/**
+ * Versions order the commands of one origin as Raft does. A sole voter starts a new origin in each
+ * term, because a copy of its store could lead the same terms with other commands.
+ */
+const selectOrigin = (
   state: State,
-  command: Command,
-  selectOrigin: () => Origin,
-): Command | undefined =>
-  mayEndUpgrade(command) ? buildRegistersBegin(state, selectOrigin()) : undefined;
+  { store, incarnation, term }: DistrictLeader,
+  lastIndex: number,
+): Origin => {
+  const current = state.voters.length > 1 && state.registers?.cluster;
+  return { cluster: current || digestOf([store, incarnation, term, lastIndex]), term };
+};
 
 /**
- * Returns the further fields of a message that resends committed entries to `peer`.
- * `orders/missed-orders.ts` explains `ordersInForce`.
+ * Gives a term its origin, and begins the registers if the command has admitted or retired the last
+ * outdated member.
  */
-export const describeBacklog = (state: State, peer: string, missed: readonly Entry[]) =>
-  missed.some(({ command }) => mayChangeOrders(command))
-    ? { ordersInForce: listOrdersInForce(state, peer) }
-    : {};
+export const expandCommand = (given: Command, state: State, leader: DistrictLeader): Command[] => {
+  if (!mayEndUpgrade(given)) return [given];
+  const last = lastIndexOf(leader.log);
+  const command =
+    given.kind === 'term.open' ? { ...given, origin: selectOrigin(state, leader, last) } : given;
+  const after = apply(state, command);
+  const begin = buildRegistersBegin(after, selectOrigin(after, leader, last + 1));
+  return begin ? [command, begin] : [command];
+};

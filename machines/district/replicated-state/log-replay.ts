@@ -7,26 +7,20 @@
  * a preemption, an override or a description from it.
  */
 
+import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import type { FactOf } from '../../../protocol/district/events/event.ts';
 import { planOf } from '../../../protocol/district/log/free-plans.ts';
-import type { StoredLog } from '../../../protocol/district/log/stored-log.ts';
+import type { Snapshot, StoredLog } from '../../../protocol/district/log/stored-log.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
-
-export interface LogPosition {
-  readonly index: number;
-  readonly term: number;
-}
+import type { LogPosition } from '../../cluster/consensus/log.ts';
+import { isSuperseded, replayStoredLog } from '../../cluster/consensus/stored-log.ts';
+import { evaluate } from './apply-command.ts';
 
 type LogEvent = FactOf<'replica.committed' | 'replica.restored'>;
 
-export const findStoredEnd = ({ base, first, entries }: StoredLog): LogPosition => ({
-  index: Math.max(base?.index ?? 0, first + entries.length - 1),
-  term: entries.at(-1)?.term ?? base?.term ?? 0,
-});
-
-/** An entry of a later term is never superseded: it has replaced the end of the stored log. */
-export const isSuperseded = ({ index, term }: LogPosition, storedEnd: LogPosition): boolean =>
-  index < storedEnd.index && term <= storedEnd.term;
+/** Applies all entries of a stored log, committed or not, and returns the resulting snapshot. */
+export const replayLog = (log: StoredLog, initialVoters?: readonly Voter[]): Snapshot =>
+  replayStoredLog({ apply: evaluate }, log, initialVoters);
 
 /**
  * Hides the replay from a machine that follows commands: drops the superseded events, and turns the

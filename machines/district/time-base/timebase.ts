@@ -35,10 +35,11 @@ import type { Timing } from '../../../protocol/cluster/timing.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/district/events/event.ts';
 import type { State } from '../../../protocol/district/log/log-commands.ts';
+import type { LogPosition } from '../../cluster/consensus/log.ts';
 import { lookUp, withKey, withoutKey } from '../../collections/immutable-map.ts';
 import { hasCorridorPlan } from '../commands/plan-ids.ts';
 import { applyEventToState } from '../replicated-state/apply-command.ts';
-import { type LogPosition, skipReplay } from '../replicated-state/log-replay.ts';
+import { skipReplay } from '../replicated-state/log-replay.ts';
 import {
   applyZoneChange,
   computeMidnightOffsetMs,

@@ -21,8 +21,9 @@ import { intersectionsOf } from '../../../protocol/district/log/roster.ts';
 import type { ConfiguredPlan, Plan } from '../../../protocol/district/plan.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
 import { resolveSchedule } from '../../../protocol/district/schedule.ts';
+import type { LogPosition } from '../../cluster/consensus/log.ts';
 import { applyEventToState, initialState } from '../../district/replicated-state/apply-command.ts';
-import { type LogPosition, skipReplay } from '../../district/replicated-state/log-replay.ts';
+import { skipReplay } from '../../district/replicated-state/log-replay.ts';
 import {
   isTimedChangeDue,
   type PlanningState,

@@ -21,8 +21,9 @@ import type { Emitted, FactOf } from '../../../protocol/district/events/event.ts
 import { orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
+import type { LogPosition } from '../../cluster/consensus/log.ts';
 import { type CallTiming, findExpiredCalls } from '../../district/orders/active-calls.ts';
-import { findNewPlan, type LogPosition } from '../../district/replicated-state/log-replay.ts';
+import { findNewPlan } from '../../district/replicated-state/log-replay.ts';
 import {
   type CycleTime,
   type CycleTimeEvent,

@@ -6,9 +6,9 @@ import type { FactOf, InboundMessageOf } from '../../../protocol/district/events
 import type { Order } from '../../../protocol/district/log/operator-orders.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import { followsPlan, greenGroupsOf } from '../../../protocol/district/queries.ts';
+import type { LogPosition } from '../../cluster/consensus/log.ts';
 import type { Subscriber } from '../../district/operator/status-subscribers.ts';
 import type { CallTiming } from '../../district/orders/active-calls.ts';
-import type { LogPosition } from '../../district/replicated-state/log-replay.ts';
 import type { CycleTime, CycleTimeEvent } from '../../district/time-base/cycle-time.ts';
 import { openGreenOf } from '../intersection-model/green-times.ts';
 import { type Green, withLateStart } from '../intersection-model/stage-sequence.ts';

@@ -4,10 +4,8 @@ import { lampSchema } from '../../cabinet/lamp.ts';
 import { driverScheduleSchema, fallbackCycleSchema } from '../../cabinet/lamp-driver-lines.ts';
 import { SENSING, SENSOR_FAULTS, sensorFrameFields } from '../../cabinet/sensor-readings.ts';
 import { milliseconds, text } from '../../cluster/event-fields.ts';
-import { hashSchema } from '../../cluster/key-records.ts';
 import { facts as clusterFacts, INTERNAL_FACTS, readBy } from '../../cluster/local-events.ts';
 import { nameSchema } from '../../cluster/log-commands.ts';
-import { localClockSchema, timeSourceSchema } from '../../cluster/time-base.ts';
 import { count, recordOf, Type } from '../../schema.ts';
 import { CONTROLS, intersectionSchema } from '../district.ts';
 import { detectorAssignmentSchema } from '../lane.ts';
@@ -49,8 +47,6 @@ export const facts = {
     ...clusterFacts['replica.restored'].properties,
     state: stateSchema,
   }),
-  /** The lamp driver has stored the key records with this digest. */
-  'lamps.keysStored': Type.Object({ digest: hashSchema }),
   /**
    * The time of day in the district's time zone, in minutes since midnight. It stands still while
    * the clocks repeat an hour. Response to `clock.ask`.
@@ -81,15 +77,6 @@ export const facts = {
   'clock.sampleRequested': Type.Object({
     utcAheadMs: Type.Optional(milliseconds),
     suspendedMs: Type.Optional(milliseconds),
-  }),
-  /**
-   * The host clock and the majority time (`district`), each unless it is unset. `zoneChange`
-   * is a recent change of the UTC offset under this host's rules. Response to `clock.sampleRequested`.
-   */
-  'clock.sampled': Type.Object({
-    host: Type.Optional(localClockSchema),
-    district: Type.Optional(localClockSchema),
-    zoneChange: Type.Optional(Type.Object({ fromMs: milliseconds, toMs: milliseconds })),
   }),
   /**
    * A starting node may now command its lamps. `isCurrent` is false if it did not get the current
@@ -167,8 +154,6 @@ export const facts = {
     hasRun: Type.Boolean(),
     isStoreOutdated: Type.Optional(Type.Boolean()),
   }),
-  /** The lamp driver rejects this node because it has accepted a newer incarnation (`by`). */
-  'lamps.outlived': Type.Object({ by: count }),
   /**
    * A cabinet input changed: either a preemption input (such as a fire station's) or a pedestrian
    * call. Pedestrian detectors also place their calls with this event.
@@ -328,14 +313,6 @@ export const facts = {
   /** A lamp driver that has another description is to load the node's. */
   'reload.requested': Type.Object({}),
   /**
-   * All right-of-way leases that this node may have held in a previous cluster have expired. The
-   * node may now confirm its membership to the current leader and use the leases that this leader
-   * grants.
-   */
-  'holder.settled': Type.Object({}),
-  /** The log contains a newer incarnation (`by`) of this node. */
-  'holder.outlived': Type.Object({ by: count }),
-  /**
    * The node's mode at its shared intersection has changed. In `settling` mode, the node waits
    * until its right-of-way leases from a previous cluster have expired. In `entering` mode, the
    * node registers itself in the replicated log. In `following` mode, the node shows green as
@@ -350,20 +327,6 @@ export const facts = {
     intersection: text,
     calls: Type.Array(text),
     isDark: Type.Boolean(),
-  }),
-  /**
-   * The node's time base has changed. `source` is `leader`, `carried` (from the last leader) or
-   * `host`. The cycles of the node's intersection count in its clock plus `offsetMs`, and those of
-   * the district's plan in its clock plus `planOffsetMs`. The former restart when its clock reaches
-   * `midnightMs`, unless they count in cluster time. A field is absent while it is unknown.
-   */
-  'timebase.changed': Type.Object({
-    source: timeSourceSchema,
-    local: Type.Optional(localClockSchema),
-    isConfirmed: Type.Optional(Type.Boolean()),
-    offsetMs: Type.Optional(milliseconds),
-    midnightMs: Type.Optional(milliseconds),
-    planOffsetMs: Type.Optional(milliseconds),
   }),
   /** The node runs a plan that it has selected without a leader, or the committed one again. */
   'timetable.selected': Type.Object({ plan: planSchema }),

@@ -14,8 +14,9 @@ import {
 } from '../../../actors/requests/command-submitter.ts';
 import { messageAs } from '../../../actors/wire/replay-check.ts';
 import { termAt } from '../../../machines/cluster/consensus/log.ts';
-import { type Replica, tentativeState } from '../../../machines/cluster/consensus/replica-state.ts';
+import { tentativeState } from '../../../machines/cluster/consensus/replica-state.ts';
 import { applyEventToState } from '../../../machines/district/replicated-state/apply-command.ts';
+import { districtStateMachine, type Replica } from '../../../machines/district/state-machine.ts';
 import { findAcknowledgeViolation } from '../../../protocol/cluster/operator-limits.ts';
 import type { Contract } from '../../../protocol/cluster/timing.ts';
 import { decode } from '../../../protocol/district/events/codec.ts';
@@ -233,7 +234,7 @@ class JoinedObserver implements Observer {
 
   tentativeState(): State {
     const replica = this.#replica();
-    return replica ? tentativeState(replica) : this.state();
+    return replica ? tentativeState(districtStateMachine, replica) : this.state();
   }
 
   async catchUp(): Promise<void> {

@@ -11,8 +11,6 @@
  * inconsistently.
  */
 
-import type { Snapshot } from '../../../machines/cluster/consensus/replica-state.ts';
-import { replayLog } from '../../../machines/cluster/consensus/stored-log.ts';
 import {
   identifyOrder,
   isTimed,
@@ -22,11 +20,13 @@ import { toStartupPuts } from '../../../machines/district/description/startup-st
 import { findOrdersAhead } from '../../../machines/district/merge/carried.ts';
 import { recoverState } from '../../../machines/district/merge/transfer/recovered-state.ts';
 import { apply } from '../../../machines/district/replicated-state/apply-command.ts';
+import { replayLog } from '../../../machines/district/replicated-state/log-replay.ts';
 import type { Stored } from '../../../machines/stored-state.ts';
 import { createClusterName, parseClusterRank } from '../../../protocol/cluster/cluster-name.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import type { State } from '../../../protocol/district/log/log-commands.ts';
 import { orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
+import type { Snapshot } from '../../../protocol/district/log/stored-log.ts';
 
 /** A summary of a store's contents for the operator. */
 export interface StoreSummary {

@@ -3,7 +3,7 @@
  * permanent loss of a majority. `new-cluster.ts` computes the new contents.
  */
 
-import { replayLog } from '../../../machines/cluster/consensus/stored-log.ts';
+import { replayLog } from '../../../machines/district/replicated-state/log-replay.ts';
 import { isRetired } from '../../../protocol/cluster/roster.ts';
 import { describeStartupStatus } from '../../../protocol/district/status/startup-status.ts';
 import { OperatorError } from '../../files/operator-error.ts';

@@ -6,7 +6,7 @@
 
 import type { Context as Election } from '../../../machines/cluster/consensus/election.ts';
 import { lastIndexOf } from '../../../machines/cluster/consensus/log.ts';
-import type { Replica } from '../../../machines/cluster/consensus/replica-state.ts';
+import type { Replica } from '../../../machines/district/state-machine.ts';
 import type { NodeView, Transition } from '../node-model.ts';
 
 type StepProperty = (transition: Transition) => string | undefined;

@@ -12,6 +12,7 @@ import {
   electorateMachine,
 } from '../../../machines/cluster/consensus/electorate.ts';
 import { valueAt } from '../../../machines/collections/immutable-map.ts';
+import { apply } from '../../../machines/district/replicated-state/apply-command.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import { isRetired, isSameVoter, VOLATILE_STORE } from '../../../protocol/cluster/roster.ts';
 import { lan } from '../../../protocol/cluster/timing.ts';
@@ -78,13 +79,15 @@ const commands: readonly Command[] = [
   buildRetireCommand(base, { nodes: [LEADER], intersections: [] }),
 ];
 
-const electorateOf = (view: NodeView) => view.contextOf('electorate') as Context;
+const electorateOf = (view: NodeView) =>
+  view.contextOf('electorate') as Omit<Context, 'state'> & { state: State };
 
-const commit = (command: Command): Emitted => ({
+const commit = (state: State, command: Command): Emitted => ({
   type: 'replica.committed',
   index: 2,
   term: 1,
   command,
+  state: apply(state, command),
 });
 
 const start = (peer: string, store = storeOf(peer)): Emitted => ({
@@ -98,7 +101,7 @@ const start = (peer: string, store = storeOf(peer)): Emitted => ({
 
 const listRequests = (view: NodeView): Emitted[] => {
   const context = electorateOf(view);
-  const requests = commands.map(commit);
+  const requests = commands.map((command) => commit(context.state, command));
   for (const peer of PEERS) {
     if (valueAt(context.peers, peer)?.status === 'here') {
       requests.push({ type: 'membership.left', peer, how: 'goodbye', reason: 'stopped' });
@@ -107,9 +110,7 @@ const listRequests = (view: NodeView): Emitted[] => {
     }
   }
   const next = decideNextChange(context, 0);
-  if (next?.kind === 'voters.change') {
-    requests.push({ type: 'replica.configured', voters: next.voters, index: 2 });
-  } else if (next) requests.push(commit(next));
+  if (next) requests.push({ type: 'replica.configured', voters: next.voters, index: 2 });
   return requests;
 };
 

@@ -8,7 +8,7 @@
  */
 
 import { logKey } from '../../../machines/cluster/consensus/log.ts';
-import type { Replica } from '../../../machines/cluster/consensus/replica-state.ts';
+import type { Replica } from '../../../machines/district/state-machine.ts';
 import { canonicalText } from '../../../protocol/canonical-text.ts';
 import type { Entry } from '../../../protocol/district/log/log-commands.ts';
 import type { Disk } from '../disk-model.ts';

@@ -7,7 +7,7 @@ import { type Actor, createActor } from 'xstate';
 import { corridorMachine } from '../../../gateways/city/corridor/corridor.ts';
 import { corridorCheck } from '../../../gateways/city/corridor/corridor-messages.ts';
 import { decodeJson, encodeJson } from '../../../gateways/city/messages.ts';
-import type { Replica } from '../../../machines/cluster/consensus/replica-state.ts';
+import type { Replica } from '../../../machines/district/state-machine.ts';
 import type { LampObservation } from '../../../protocol/cabinet/lamp-safety-checker.ts';
 import { discoveryDefault, lan, type Timing } from '../../../protocol/cluster/timing.ts';
 import type { Border, Intersection, Link } from '../../../protocol/district/district.ts';

@@ -1,12 +1,13 @@
 /** Tests which nodes and commands the leader refuses because of features. */
 
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import {
-  findProposalProblems,
-  findRefusalCode,
-} from '../../../machines/district/proposals/leader-rules.ts';
+import { validateProposal } from '../../../machines/cluster/consensus/replica-leader.ts';
+import { createInitialContext } from '../../../machines/cluster/consensus/replica-setup.ts';
+import { findProposalProblems } from '../../../machines/district/proposals/leader-rules.ts';
 import { apply } from '../../../machines/district/replicated-state/apply-command.ts';
+import { districtStateMachine } from '../../../machines/district/state-machine.ts';
 import { REQUIRED_FEATURES } from '../../../protocol/cluster/required-features.ts';
+import { lan } from '../../../protocol/cluster/timing.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { traitsOf } from '../../../protocol/district/log/command-traits.ts';
 import * as descriptions from '../../../protocol/district/log/description-features.ts';
@@ -29,10 +30,13 @@ const flash = { kind: 'order.give', intersection: 'x1', order: 'flash' } as cons
 const preempt = { kind: 'preempt.call', id: 'c', intersection: 'x2', group: 'a', forS: 9 } as const;
 const current = stateWith(NODE_FEATURES);
 const admit = (joining: Member): Command => ({ kind: 'district.admit', ...joining });
-const propose = (state: State, command: Command) => ({
-  problems: findProposalProblems({ id: 'n1', log: { offset: 0, entries: [] } }, state, command),
-  code: findRefusalCode(state, command),
-});
+/** Returns the response of a leader that has `state`. */
+const propose = (state: State, command: Command) => {
+  const stored = { base: { index: 0, term: 0, state }, first: 1, entries: [] };
+  const leader = createInitialContext({ id: 'n1', store: 's', timing: lan(), stored });
+  const { problems, code } = validateProposal(districtStateMachine, leader, command);
+  return { problems, code };
+};
 
 test.each(REQUIRED_FEATURES)('a node without %s is refused, with the remedy', (missing) => {
   const features = NODE_FEATURES.filter((feature) => feature !== missing);
@@ -149,7 +153,11 @@ describe('a command that declares a feature', () => {
   });
 
   const join = (features: readonly string[], fields: Partial<State>, commands: Command[]) => {
-    const log = { offset: 0, entries: commands.map((command) => ({ term: 1, command })) };
+    const log = {
+      offset: 0,
+      offsetTerm: 0,
+      entries: commands.map((command) => ({ term: 1, command })),
+    };
     return findProposalProblems(
       { id: 'n1', log },
       { ...current, ...fields },

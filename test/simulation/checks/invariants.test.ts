@@ -3,8 +3,8 @@
  * behaviour.
  */
 import { expect, test } from 'vitest';
-import type { Replica } from '../../../machines/cluster/consensus/replica-state.ts';
 import { initialState } from '../../../machines/district/replicated-state/apply-command.ts';
+import type { Replica } from '../../../machines/district/state-machine.ts';
 import { lan } from '../../../protocol/cluster/timing.ts';
 import type { Emitted } from '../../../protocol/district/events/event.ts';
 import type { Command, Entry, State } from '../../../protocol/district/log/log-commands.ts';

@@ -3,7 +3,8 @@
  * It uses no announcement, view or rule of the members.
  */
 import { lastIndexOf, lastTermOf } from '../../../machines/cluster/consensus/log.ts';
-import { type Replica, votersOf } from '../../../machines/cluster/consensus/replica-state.ts';
+import { votersOf } from '../../../machines/cluster/consensus/replica-state.ts';
+import type { Replica } from '../../../machines/district/state-machine.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import type { Fact } from '../../../protocol/district/events/event.ts';
 import { watchSilentFaults } from './silent-faults.ts';

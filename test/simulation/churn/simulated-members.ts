@@ -2,7 +2,7 @@
  * Runs the members of an application's cluster in virtual time. Each is the real `startMember`, with
  * its departure, its restarts and its rules for rejoining, on a simulated clock, disk and network.
  */
-import type { Replica } from '../../../machines/cluster/consensus/replica-state.ts';
+import type { Replica } from '../../../machines/district/state-machine.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import type { Fact } from '../../../protocol/district/events/event.ts';
 import { startMember } from '../../../runtime/cluster-member/join-cluster.ts';

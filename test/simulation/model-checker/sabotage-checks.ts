@@ -5,7 +5,7 @@
  */
 
 import { logKey } from '../../../machines/cluster/consensus/log.ts';
-import type { Replica } from '../../../machines/cluster/consensus/replica-state.ts';
+import type { Replica } from '../../../machines/district/state-machine.ts';
 import type { Emitted } from '../../../protocol/district/events/event.ts';
 import { NODE_FEATURES } from '../../../protocol/district/log/features.ts';
 import type { Bounds } from '../../../simulation/model-checker/fault-budget.ts';

@@ -2,9 +2,11 @@
  * Several operators give, renew and end calls and orders at once, each from an old copy of the state.
  * The district must follow the reference model, also when the node of the calls restarts.
  */
+
 import { expect, test, vi } from 'vitest';
-import { type Replica, tentativeState } from '../../../machines/cluster/consensus/replica-state.ts';
+import { tentativeState } from '../../../machines/cluster/consensus/replica-state.ts';
 import { withSuspended } from '../../../machines/district/commands/overrides.ts';
+import { districtStateMachine, type Replica } from '../../../machines/district/state-machine.ts';
 import type { Context as Phases } from '../../../machines/signals/signal-control/phases-context.ts';
 import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import type {
@@ -45,7 +47,10 @@ const openSession = ({ city, leader }: District, user: string, stale: State) => 
     author: () => ({ user }),
     state: () =>
       hasSent
-        ? tentativeState(city.node(leader()).getSnapshot('replica')?.context as Replica)
+        ? tentativeState(
+            districtStateMachine,
+            city.node(leader()).getSnapshot('replica')?.context as Replica,
+          )
         : stale,
     leader,
     onCommit: () => {},

@@ -1,7 +1,7 @@
 /** A simulated district in which a test gives orders and watches lamps and alarms. */
 import type { CommandOutcome } from '../../../actors/requests/command-submitter.ts';
-import type { Replica } from '../../../machines/cluster/consensus/replica-state.ts';
 import { initialState } from '../../../machines/district/replicated-state/apply-command.ts';
+import type { Replica } from '../../../machines/district/state-machine.ts';
 import { applyAlarmChange, type DistrictAlarm } from '../../../protocol/alarms.ts';
 import type { Command } from '../../../protocol/district/log/log-commands.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';

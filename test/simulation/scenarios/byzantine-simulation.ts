@@ -2,7 +2,7 @@
  * A simulation of five nodes for tests of Byzantine faults. An impersonator has compromised the
  * fifth node and has its key, its store and its id.
  */
-import type { Replica } from '../../../machines/cluster/consensus/replica-state.ts';
+import type { Replica } from '../../../machines/district/state-machine.ts';
 import type { Only } from '../../../protocol/cluster/event.ts';
 import type { MessageAuthenticator } from '../../../protocol/cluster/message-authentication.ts';
 import type { Emitted } from '../../../protocol/district/events/event.ts';

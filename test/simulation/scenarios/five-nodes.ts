@@ -1,6 +1,6 @@
 /** The cluster with which the scenarios of the golden journals begin and end. */
 import { expect } from 'vitest';
-import type { Replica } from '../../../machines/cluster/consensus/replica-state.ts';
+import type { Replica } from '../../../machines/district/state-machine.ts';
 import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';
 import { findConvergenceProblem, progressOf } from '../../../simulation/scenarios/convergence.ts';
 import { leaderOf, proposePlans } from '../../../simulation/scenarios/workload.ts';

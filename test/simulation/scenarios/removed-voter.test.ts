@@ -3,8 +3,8 @@
  * voter.
  */
 import { expect, test } from 'vitest';
-import type { Replica } from '../../../machines/cluster/consensus/replica-state.ts';
 import { votersOf } from '../../../machines/cluster/consensus/replica-state.ts';
+import type { Replica } from '../../../machines/district/state-machine.ts';
 import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';
 import { findConvergenceProblem } from '../../../simulation/scenarios/convergence.ts';
 import { leaderOf } from '../../../simulation/scenarios/workload.ts';

@@ -25,7 +25,7 @@ import { incarnations } from './incarnations.ts';
 import { keys } from './keys.ts';
 import { lease } from './lease.ts';
 import { membership } from './membership.ts';
-import { merge } from './merge.ts';
+import { merge, migration } from './merge.ts';
 import { mode } from './mode.ts';
 import { node } from './node.ts';
 import { orders } from './override-events.ts';
@@ -78,6 +78,7 @@ export const eventDomains: Readonly<Record<MachineName, EventDomain>> = {
   incarnations,
   departure,
   rejoin,
+  migration,
   primary,
   sender,
   command,

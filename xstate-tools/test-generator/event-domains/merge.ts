@@ -2,10 +2,11 @@
  * Test generator inputs for cluster merging: clusters of higher and lower rank, their responses to
  * merge requests, and stores with and without operator commands.
  */
-import type { StoredLog } from '../../../machines/cluster/consensus/replica-state.ts';
-import { replayLog } from '../../../machines/cluster/consensus/stored-log.ts';
+
 import { applyMergeRecord } from '../../../machines/district/commands/merge-records.ts';
 import { versionOf } from '../../../machines/district/merge/transfer/state-transfer.ts';
+import { replayLog } from '../../../machines/district/replicated-state/log-replay.ts';
+import type { StoredLog } from '../../../protocol/district/log/stored-log.ts';
 import type { EventDomain } from '../event-domain.ts';
 import { committedEvent, restoredEvent, self } from './shared-values.ts';
 
@@ -27,8 +28,6 @@ export const merge: EventDomain = {
   starts: {
     'a node': node,
     'a node with an order': withOrder,
-    'a stored member': { ...node, store: 'sb', isApplicationMember: true, isStoredMember: true },
-    'a member of a replicated actor': { ...node, isApplicationMember: true, neverMerges: true },
   },
   leaves: ['replica.committed', 'replica.restored', 'storage.write', 'wire.keysChanged'],
   events: [
@@ -84,6 +83,45 @@ export const merge: EventDomain = {
     'membership.sighted isOutdated': [undefined],
     'membership.sighted leader': ['a', undefined],
     'storage.written ticket': [1, 0],
+  },
+  stallsMs: [10_000],
+};
+
+const members = [{ node: 'b', store: 'sb', links: [] }];
+const member = {
+  ...node,
+  store: 'sb',
+  stored: { index: 2, term: 1, state: { voters: [], members } },
+};
+
+export const migration: EventDomain = {
+  starts: {
+    'a stored member': { ...member, isStoredMember: true },
+    'a member of a replicated actor': { ...member, neverMerges: true },
+  },
+  leaves: ['replica.committed', 'replica.restored', 'replica.configured'],
+  events: [
+    { ...committedEvent({ kind: 'merge.record', ...record }), state },
+    committedEvent({ kind: 'term.open', leader: 'a' }),
+    restoredEvent(structuredClone(state)),
+    { type: 'replica.configured', voters: [{ node: 'b', store: 'sb' }], index: 1 },
+  ],
+  values: {
+    'genesis.formed group': [OWN],
+    'membership.sighted group': [HIGHER, OWN, LOWER, EARLIER, ''],
+    'merge.ask wanted': [OWN, LOWER],
+    'merge.ask group': [LOWER, HIGHER],
+    'merge.ask weight': [2, 6],
+    'merge.ask storedVoters': [undefined, ['c', 'd']],
+    'merge.ask voterCount': [3],
+    'merge.refuse group': [HIGHER, EARLIER],
+    'merge.welcome group': [HIGHER, EARLIER],
+    'election.elected leader': ['b', 'a'],
+    'membership.sighted phase': ['member'],
+    'membership.sighted isRetired': [undefined],
+    'membership.sighted isOutdated': [undefined],
+    'membership.sighted leader': ['a', undefined],
+    'storage.written owner': ['merge', 'replica'],
   },
   stallsMs: [10_000],
 };

@@ -14,6 +14,7 @@ import type {
 } from '../../../../protocol/district/log/log-commands.ts';
 import type { Merges, Receipt } from '../../../../protocol/district/log/merge-record.ts';
 import type { Snapshot } from '../../../../protocol/district/log/stored-log.ts';
+import { weighRoster } from '../../../cluster/merge/merge-direction.ts';
 import { listFileValues } from '../../commands/file-values.ts';
 import { mergesOf } from '../../commands/merge-records.ts';
 import { identifyOrder, isTimed, toOrder, withSuspended } from '../../commands/overrides.ts';
@@ -46,10 +47,7 @@ export const listCommandValues = ({ state, group, term, index }: Source): Value[
 
 /** Measures how established a cluster is, which decides only how many nodes have to move. */
 export const computeWeight = (source: Source): number =>
-  2 * source.state.members.length + (listCommandValues(source).length > 0 ? 1 : 0);
-
-/** Returns the size of the roster of a cluster that has this weight. */
-export const countMembers = (weight: number): number => Math.floor(weight / 2);
+  weighRoster(source.state.members) + (listCommandValues(source).length > 0 ? 1 : 0);
 
 export const versionOf = (source: Source): StateTransferVersion => {
   const { state, term, index } = source;

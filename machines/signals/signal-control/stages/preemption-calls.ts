@@ -16,6 +16,7 @@ import {
   decodeCommand,
 } from '../../../../protocol/district/log/decoded-command.ts';
 import type { Preemption } from '../../../../protocol/district/log/log-commands.ts';
+import type { LogPosition } from '../../../cluster/consensus/log.ts';
 import {
   type CallTiming,
   computeCallPeriod,
@@ -27,7 +28,7 @@ import {
   replaceOrAppend,
   type TimedCall,
 } from '../../../district/orders/active-calls.ts';
-import { type LogPosition, skipReplay } from '../../../district/replicated-state/log-replay.ts';
+import { skipReplay } from '../../../district/replicated-state/log-replay.ts';
 
 /**
  * Maximum number of stored preemption and transit calls from the replicated log. Beyond this limit,

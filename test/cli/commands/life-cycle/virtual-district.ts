@@ -15,8 +15,8 @@ import { cabinetSocket, createSocketDirectory } from '../../../../cabinet/host/a
 import { memoryLatch } from '../../../../cabinet/latch.ts';
 import { type Cabinet, openCabinet } from '../../../../cabinet/server.ts';
 import { commandGroups, loadCommand } from '../../../../cli/commands.ts';
-import type { Replica } from '../../../../machines/cluster/consensus/replica-state.ts';
 import { commandMachine } from '../../../../machines/district/operator/command.ts';
+import type { Replica } from '../../../../machines/district/state-machine.ts';
 import type { Lamps } from '../../../../protocol/cabinet/lamp.ts';
 import { decode } from '../../../../protocol/district/events/codec.ts';
 import { readDistrict } from '../../../../runtime/district/files/district-file.ts';

@@ -6,8 +6,8 @@ import {
   assertReplicaStep,
   assertVote,
 } from '../../../../machines/cluster/consensus/invariants.ts';
-import type { Replica } from '../../../../machines/cluster/consensus/replica-state.ts';
 import { initialState } from '../../../../machines/district/replicated-state/apply-command.ts';
+import type { Replica } from '../../../../machines/district/state-machine.ts';
 import { AssertionError } from '../../../../protocol/assert.ts';
 import { createRandom, mutateInput } from '../../../../tools/fuzz/byte-mutator.ts';
 import { raftTarget } from '../../../../tools/fuzz/raft-target.ts';

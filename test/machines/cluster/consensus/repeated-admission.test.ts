@@ -1,6 +1,6 @@
 /** The leader appends a repeated admission only if its node would otherwise wait for ever. */
 import { expect, test } from 'vitest';
-import { findRepeatedAdmission } from '../../../../machines/district/proposals/leader-rules.ts';
+import { findRepeatedAdmission } from '../../../../machines/cluster/consensus/replica-leader.ts';
 import {
   apply,
   initialState,
@@ -21,6 +21,10 @@ test.each<[string, Command[], number, number, number | undefined]>([
   ['a compacted entry is found in the snapshot', [admit, opening('a')], 2, 0, 2],
 ])('%s', (_, commands, offset, applied, index) => {
   const state = commands.reduce(apply, initialState(voters));
-  const log = { offset, entries: commands.slice(offset).map((command) => ({ term: 1, command })) };
+  const log = {
+    offset,
+    offsetTerm: 1,
+    entries: commands.slice(offset).map((command) => ({ term: 1, command })),
+  };
   expect(findRepeatedAdmission(log, state, admit, applied)).toBe(index);
 });

@@ -6,13 +6,13 @@
 import {
   type ReplicaInput,
   replicaMachine,
-} from '../../../../machines/cluster/consensus/replica.ts';
-import type { StoredLog } from '../../../../machines/cluster/consensus/replica-state.ts';
+} from '../../../../machines/district/replicated-state/replica.ts';
 import type { Voter } from '../../../../protocol/cluster/log-commands.ts';
 import { lan } from '../../../../protocol/cluster/timing.ts';
 import type { Message } from '../../../../protocol/district/events/messages.ts';
 import { NODE_FEATURES } from '../../../../protocol/district/log/features.ts';
 import type { Command, Entry } from '../../../../protocol/district/log/log-commands.ts';
+import type { StoredLog } from '../../../../protocol/district/log/stored-log.ts';
 import { MachineRunner, receivedFrom } from '../../machine-runner.ts';
 import { type Row, runSteps, type Step, sends } from '../../table.ts';
 

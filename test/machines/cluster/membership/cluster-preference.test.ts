@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import {
   isPreferred,
   type Sighting,
-} from '../../../../machines/cluster/membership/cluster-preference.ts';
+} from '../../../../machines/cluster/membership/genesis-setup.ts';
 
 const sight = (generation: number, more: Partial<Sighting> = {}): Sighting => ({
   group: `${generation}.1.n1.0`,

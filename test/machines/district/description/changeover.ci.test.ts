@@ -1,6 +1,6 @@
 /** Tests changes of an intersection in virtual time, judged by the lamp safety checker. */
 import { describe, expect, test } from 'vitest';
-import type { Replica } from '../../../../machines/cluster/consensus/replica-state.ts';
+import type { Replica } from '../../../../machines/district/state-machine.ts';
 import type { DistrictFile, Intersection } from '../../../../protocol/district/district.ts';
 import { descriptionOf } from '../../../../protocol/district/log/roster.ts';
 import { countGreens, findViolations, judgeChangeover } from './changeover-judge.ts';

@@ -11,9 +11,9 @@ import type { CommandRecord } from '../../../../cabinet/command-record.ts';
 import { type DescriptionSource, loadDescription } from '../../../../cabinet/description-loader.ts';
 import { createDriver, type Driver } from '../../../../cabinet/driver.ts';
 import { memoryLatch } from '../../../../cabinet/latch.ts';
-import type { Replica } from '../../../../machines/cluster/consensus/replica-state.ts';
 import type { AgreedDescription } from '../../../../machines/district/description/description-choice.ts';
 import { toStartupPuts } from '../../../../machines/district/description/startup-status.ts';
+import type { Replica } from '../../../../machines/district/state-machine.ts';
 import {
   DRIVER_COMMANDS,
   DRIVER_FEATURES,

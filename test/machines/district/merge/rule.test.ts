@@ -10,6 +10,7 @@ import { withSuspended } from '../../../../machines/district/commands/overrides.
 import { operatorPlanOf } from '../../../../machines/district/commands/plan-ids.ts';
 import { listFollowed } from '../../../../machines/district/merge/carried.ts';
 import { decideResponse } from '../../../../machines/district/merge/merge-response.ts';
+import { findTransferObstacle } from '../../../../machines/district/merge/transfer/incoming-transfer.ts';
 import { buildEntry } from '../../../../machines/district/merge/transfer/part-entry.ts';
 import {
   buildParts,
@@ -17,7 +18,6 @@ import {
   hasReceipt,
   versionOf,
 } from '../../../../machines/district/merge/transfer/state-transfer.ts';
-import { findTransferObstacle } from '../../../../machines/district/merge/transfer/transfer-commands.ts';
 import { keyOf } from '../../../../machines/district/orders/countdowns.ts';
 import { validateCommand } from '../../../../machines/district/replicated-state/apply-command.ts';
 import { buildPlan } from '../../../../machines/signals/coordination/plan-builder.ts';

@@ -1,10 +1,10 @@
 /** Tests the copy of the stored log, from which a state transfer is built. */
 import { expect, test } from 'vitest';
 import { LOG_END, logKey } from '../../../../machines/cluster/consensus/log.ts';
-import type { StoredLog } from '../../../../machines/cluster/consensus/replica-state.ts';
 import { applyLogWrite } from '../../../../machines/cluster/consensus/stored-log.ts';
 import { initialState } from '../../../../machines/district/replicated-state/apply-command.ts';
 import type { Command } from '../../../../protocol/district/log/log-commands.ts';
+import type { StoredLog } from '../../../../protocol/district/log/stored-log.ts';
 import { applyWrite, type Disk, recover } from '../../../../simulation/model-checker/disk-model.ts';
 
 const end: Command = { kind: 'order.end', intersection: 'x' };

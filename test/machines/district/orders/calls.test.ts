@@ -1,15 +1,16 @@
 /** How a node learns the age of a call. `test/simulation/orders` has the runs of whole districts. */
+
 import { expect, test } from 'vitest';
 import type { Log } from '../../../../machines/cluster/consensus/log.ts';
-import {
-  findRenewal,
-  recordReceiptTimes,
-  type TimedLog,
-} from '../../../../machines/district/orders/call-entries.ts';
+import { createInitialContext } from '../../../../machines/cluster/consensus/replica-setup.ts';
+import { recordReceiptTimes } from '../../../../machines/cluster/consensus/replica-state.ts';
 import {
   applyReport,
   type CountedCall,
 } from '../../../../machines/district/orders/counted-calls.ts';
+import { findRenewal } from '../../../../machines/district/proposals/leader-rules.ts';
+import { districtStateMachine } from '../../../../machines/district/state-machine.ts';
+import { lan } from '../../../../protocol/cluster/timing.ts';
 import type { Command } from '../../../../protocol/district/log/log-commands.ts';
 
 const command = {
@@ -20,7 +21,7 @@ const command = {
   forS: 30,
 } as const;
 const header = { from: 'n1', group: 'g', incarnation: 1, bytes: 100, at: 1_000 };
-const logOf = (...commands: Command[]): Log => ({
+const logOf = (...commands: Command[]): Log<Command> => ({
   offset: 4,
   offsetTerm: 2,
   entries: commands.map((one) => ({ term: 2, command: one })),
@@ -49,9 +50,12 @@ test.each([
       ...rest,
       ...header,
     } as const;
-    const next = recordReceiptTimes<TimedLog>(
-      { log: had },
-      { log },
+    const stored = { base: null, first: 1, entries: [] };
+    const replica = createInitialContext({ id: 'b', store: 'sb', timing: lan(), stored });
+    const next = recordReceiptTimes(
+      districtStateMachine,
+      { ...replica, log: had },
+      { ...replica, log },
       { ...prepare, entries: [...log.entries] },
     );
     expect(next.appendTimes).toEqual(isKnown ? [{ index: 5, term: 2, at: 1_000 }] : undefined);

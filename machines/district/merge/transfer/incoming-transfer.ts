@@ -5,21 +5,48 @@
  * transfer simply starts again.
  */
 
-import type { Message } from '../../../protocol/district/events/messages.ts';
-import type { Command } from '../../../protocol/district/log/log-commands.ts';
-import {
-  findTransferObstacle,
-  isTransferred,
-  listTransferCommands,
-  type Transfer,
-} from '../../district/merge/transfer/transfer-commands.ts';
-import { flush, validateProposal } from './replica-leader.ts';
-import { type Replica, type Step, tentativeState, withEntry } from './replica-state.ts';
+import type { Emitted as ClusterEmitted } from '../../../../protocol/cluster/event.ts';
+import type { Timing } from '../../../../protocol/cluster/timing.ts';
+import type { Emitted, InboundMessageOf } from '../../../../protocol/district/events/event.ts';
+import type { Message } from '../../../../protocol/district/events/messages.ts';
+import type { Command, State } from '../../../../protocol/district/log/log-commands.ts';
+import { flush, validateProposal } from '../../../cluster/consensus/replica-leader.ts';
+import { type Step, tentativeState, withEntry } from '../../../cluster/consensus/replica-state.ts';
+import { mergesOf } from '../../commands/merge-records.ts';
+import { toValues } from '../../registers/register-values.ts';
+import { districtStateMachine, type Replica } from '../../state-machine.ts';
+import { isWellFormed } from '../outcome/merged-state.ts';
+import { findInheritanceObstacle, findOutdatedMember } from './outdated-members.ts';
+import { buildEntry, type ReceivedPart } from './part-entry.ts';
+import { buildReceipt, hasReceipt } from './state-transfer.ts';
 
 /** How long the transfer from one node keeps other nodes waiting without making progress. */
 const TRANSFER_TIMEOUT_MS = 3_000;
 const OBSTACLE_CHARS_MAX = 200;
 const DISCARD_REMEDY = 'give up one of the two clusters, as docs/design/merging.md describes';
+
+type Transfer = InboundMessageOf<'merge.part'>;
+
+const isTransferred = (state: State, { group, version }: Transfer): boolean =>
+  hasReceipt(mergesOf(state), group, version);
+
+/** Returns why a part cannot be merged into `state`, if that is so. */
+export const findTransferObstacle = (state: State, part: ReceivedPart): string | undefined => {
+  const values = toValues(part.records);
+  if (!values.every(isWellFormed)) return 'the state transfer is malformed';
+  const inherited = part.isInherited ? values : [];
+  return findOutdatedMember(state) ?? findInheritanceObstacle(state, inherited, part.group);
+};
+
+/** Returns the entry for what is new in a part, and after the last part the receipt. */
+const listTransferCommands = (state: State, part: Transfer, timing: Timing): Command[] => {
+  const entry = buildEntry(state, part);
+  const receipts = [buildReceipt(part.group, part.version)];
+  return [
+    ...(entry ? [{ ...entry, timing }] : []),
+    ...(part.isLast ? [{ kind: 'merge.record' as const, receipts }] : []),
+  ];
+};
 
 /** A log with more entries, which is discarded if the transfer has an obstacle. */
 interface Draft {
@@ -30,12 +57,14 @@ interface Draft {
 const appendCommand = (draft: Draft, command: Command): Draft => {
   if (draft.obstacle !== undefined) return draft;
   const { replica } = draft;
-  const [obstacle] = validateProposal(replica, command).problems;
-  return obstacle === undefined ? { replica: withEntry(replica, command) } : { replica, obstacle };
+  const [obstacle] = validateProposal(districtStateMachine, replica, command).problems;
+  return obstacle === undefined
+    ? { replica: withEntry(districtStateMachine, replica, command) }
+    : { replica, obstacle };
 };
 
 const appendTransfer = (replica: Replica, message: Transfer): Draft => {
-  const state = tentativeState(replica);
+  const state = tentativeState(districtStateMachine, replica);
   const obstacle = findTransferObstacle(state, message);
   if (obstacle !== undefined) return { replica, obstacle };
   return listTransferCommands(state, message, replica.timing).reduce(appendCommand, { replica });
@@ -51,7 +80,8 @@ const conclude = (before: Replica, { replica, obstacle }: Draft, from: Transfer)
 
 /** The sender may also have reached a later incarnation of the leader, in another cluster. */
 const isUnwanted = (replica: Replica, message: Transfer): boolean =>
-  message.store !== replica.store || isTransferred(tentativeState(replica), message);
+  message.store !== replica.store ||
+  isTransferred(tentativeState(districtStateMachine, replica), message);
 
 /** All nodes of a cluster offer the same content, so one transfer at a time is enough. */
 const isNextPart = ({ transfer, term }: Replica, message: Transfer): boolean => {
@@ -66,7 +96,10 @@ const isNextPart = ({ transfer, term }: Replica, message: Transfer): boolean => 
   );
 };
 
-export const receivePart = (replica: Replica, message: Transfer): Step => {
+export const receivePart = (
+  replica: Replica,
+  message: Transfer,
+): Step<Emitted | ClusterEmitted> => {
   if (isUnwanted(replica, message) || !isNextPart(replica, message))
     return { next: replica, emits: [] };
   const draft = appendTransfer(replica, message);
@@ -74,8 +107,11 @@ export const receivePart = (replica: Replica, message: Transfer): Step => {
   if (message.isLast || draft.obstacle !== undefined) return { next, emits };
   const { from, district, store, leader: reply, version, part, at } = message;
   const invitation: Message = { type: 'merge.invite', district, store, reply, part: part + 1 };
+  const progress: Pick<Replica, 'transfer'> = {
+    transfer: { from, digest: version.digest, part, term: replica.term, at },
+  };
   return {
-    next: { ...next, transfer: { from, digest: version.digest, part, term: replica.term, at } },
+    next: { ...next, ...progress },
     emits: [...emits, { type: 'wire.send', to: message.reply, message: invitation }],
   };
 };

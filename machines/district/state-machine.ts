@@ -1,0 +1,53 @@
+/** The replicated state machine of a district, which `machines/cluster/` runs. */
+
+import { isNetworkCall } from '../../protocol/district/log/calls.ts';
+import {
+  type Command,
+  commandSchemas,
+  type State,
+  stateSchema,
+} from '../../protocol/district/log/log-commands.ts';
+import type * as cluster from '../cluster/consensus/replica-state.ts';
+import type { StateMachine } from '../cluster/state-machine.ts';
+import { listOrdersInForce, mayChangeOrders } from './orders/missed-orders.ts';
+import { expandCommand, refuseProposal } from './proposals/leader-rules.ts';
+import { evaluate } from './replicated-state/apply-command.ts';
+
+/** A full history is most of the state, and few operator commands read it. */
+export const serialiseState = (state: State, { omitsHistory = false }): string =>
+  JSON.stringify(omitsHistory ? { ...state, history: undefined } : state);
+
+export const districtStateMachine: StateMachine<State, Command> = {
+  commands: commandSchemas,
+  apply: evaluate,
+  refuse: refuseProposal,
+  expand: expandCommand,
+  stateSchema,
+  writeSnapshot: serialiseState,
+  // A call runs from when it enters the log, and may be committed much later (`orders/calls.ts`).
+  isTimed: isNetworkCall,
+  // A merge can change any part of the state, so the machines read it as they read a snapshot.
+  isRestoring: (command) =>
+    command.kind === 'merge.record' && (command.records ?? command.keeper) !== undefined,
+  describeBacklog: (state, peer, missed) =>
+    missed.some(({ command }) => mayChangeOrders(command))
+      ? listOrdersInForce(state, peer)
+      : undefined,
+};
+
+/** The context of a district's replica. */
+export interface Replica extends cluster.Replica<State, Command> {
+  /** The plans of this node's district file, which are the ones that a timetable may name. */
+  readonly planIds?: readonly string[];
+  /**
+   * Leader only: the last part of a state transfer that it has taken over
+   * (`incoming-transfer.ts`).
+   */
+  readonly transfer?: {
+    readonly from: string;
+    readonly digest: string;
+    readonly part: number;
+    readonly term: number;
+    readonly at: number;
+  };
+}
