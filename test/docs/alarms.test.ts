@@ -27,7 +27,7 @@ const FILES_OF_DETAILS = [
   'machines/district/alarms/',
   'machines/cluster/consensus/lost-entries.ts',
   'machines/cluster/consensus/progress.ts',
-  'machines/cluster/consensus/incoming-transfer.ts',
+  'machines/district/merge/transfer/incoming-transfer.ts',
   'machines/signals/coordination/schedule-watcher.ts',
   'runtime/cluster-member/member-faults.ts',
   'runtime/district/host/time-zone-rules.ts',

@@ -145,19 +145,19 @@ const given = (moves: string, table: string) =>
   });
 
 given('a node', `
-  starts in waiting; status = unverified
+  starts in waiting
   contract.changed → stays; timing.retryMs = 500
   lamps.ready → stays
   lamps.ready, canOverride false → stays; lacksOverrides = true
   lamps.ready, boundMs 1 → stays
   election.elected → asking
-    says replica.request of 537 characters, digest a59231b4cbb31997
+    says replica.request of 537 characters, digest ddbcca76ded37443
     retry of asking in 600 ms
   election.elected, term 2 → asking
-    says replica.request of 537 characters, digest a59231b4cbb31997
+    says replica.request of 537 characters, digest ddbcca76ded37443
     retry of asking in 600 ms
   election.elected, leader b → asking
-    says replica.request of 537 characters, digest a59231b4cbb31997
+    says replica.request of 537 characters, digest ddbcca76ded37443
     retry of asking in 600 ms
   replica.answered → stays
   replica.answered, owner enrolment, ticket 2 → stays
@@ -180,7 +180,7 @@ given('a node', `
 `);
 
 given('a restarted node', `
-  starts in waiting; status = unverified
+  starts in waiting
   election.elected → applying; commitTimeout of applying in 3000 ms
   election.elected, term 2 → applying; commitTimeout of applying in 3000 ms
   election.elected, leader b → applying; commitTimeout of applying in 3000 ms
@@ -192,29 +192,29 @@ given('a board that waits', `
   lamps.ready, boundMs 1 → stays
   replica.restored → stays
   replica.restored, state a b c b → asking
-    says replica.request of 537 characters, digest a59231b4cbb31997
+    says replica.request of 537 characters, digest ddbcca76ded37443
     retry of asking in 600 ms
   replica.restored, state a b c b (2) → stays
   replica.committed → asking
-    says replica.request of 537 characters, digest a59231b4cbb31997
+    says replica.request of 537 characters, digest ddbcca76ded37443
     retry of asking in 600 ms
   replica.committed, command district.admit b → asking
-    says replica.request of 537 characters, digest a59231b4cbb31997
+    says replica.request of 537 characters, digest ddbcca76ded37443
     retry of asking in 600 ms
   replica.committed, command district.admit a → asking
-    says replica.request of 537 characters, digest a59231b4cbb31997
+    says replica.request of 537 characters, digest ddbcca76ded37443
     retry of asking in 600 ms
   replica.restored, state a b c none b → stays
   replica.restored, index 2 → stays
   replica.restored, index 2, state a b c none b → stays
   replica.committed, command district.admit a, state none none b → stays
   replica.committed, command district.dismiss b → asking
-    says replica.request of 537 characters, digest a59231b4cbb31997
+    says replica.request of 537 characters, digest ddbcca76ded37443
     retry of asking in 600 ms
 `);
 
 given('an observer', `
-  starts in waiting; status = unverified
+  starts in waiting
   election.elected → stays
   election.elected, term 2 → stays
   election.elected, leader b → stays
@@ -258,7 +258,7 @@ given('a node; election.elected', `
     pendingIndex = 1
     commitTimeout of applying in 3000 ms; no retry of asking
   wait → stays
-    says replica.request of 537 characters, digest a59231b4cbb31997
+    says replica.request of 537 characters, digest ddbcca76ded37443
     retry of asking in 600 ms
 `);
 
@@ -266,43 +266,43 @@ given('a node; replica.restored, state a b c b', `
   in enrolled
   lamps.ready → stays
   lamps.ready, canOverride false → asking
-    says replica.request of 537 characters, digest a59231b4cbb31997
+    says replica.request of 537 characters, digest ddbcca76ded37443
     lacksOverrides = true
     retry of asking in 600 ms
   lamps.ready, boundMs 1 → stays
   replica.restored → asking
-    says replica.request of 537 characters, digest a59231b4cbb31997
+    says replica.request of 537 characters, digest ddbcca76ded37443
     retry of asking in 600 ms
   replica.restored, state a b c b → stays
   replica.restored, state a b c b (2) → asking
-    says replica.request of 537 characters, digest a59231b4cbb31997
+    says replica.request of 537 characters, digest ddbcca76ded37443
     retry of asking in 600 ms
   replica.committed → stays
   replica.committed, command district.admit b → asking
-    says replica.request of 537 characters, digest a59231b4cbb31997
+    says replica.request of 537 characters, digest ddbcca76ded37443
     retry of asking in 600 ms
   replica.committed, command district.admit a → stays
   replica.restored, state a b c none b → excluded
   replica.restored, index 2 → asking
-    says replica.request of 537 characters, digest a59231b4cbb31997
+    says replica.request of 537 characters, digest ddbcca76ded37443
     retry of asking in 600 ms
   replica.restored, index 2, state a b c none b → excluded
   replica.committed, command district.admit a, state none none b → excluded
   replica.committed, command district.dismiss b → asking
-    says replica.request of 537 characters, digest a59231b4cbb31997
+    says replica.request of 537 characters, digest ddbcca76ded37443
     retry of asking in 600 ms
 `);
 
 given('a node; replica.restored, state a b c none b', `
   in excluded
   replica.restored → asking
-    says replica.request of 537 characters, digest a59231b4cbb31997
+    says replica.request of 537 characters, digest ddbcca76ded37443
     retry of asking in 600 ms
   replica.restored, state a b c b (2) → asking
-    says replica.request of 537 characters, digest a59231b4cbb31997
+    says replica.request of 537 characters, digest ddbcca76ded37443
     retry of asking in 600 ms
   replica.restored, index 2 → asking
-    says replica.request of 537 characters, digest a59231b4cbb31997
+    says replica.request of 537 characters, digest ddbcca76ded37443
     retry of asking in 600 ms
 `);
 
@@ -316,14 +316,14 @@ given('a restarted node; election.elected', `
   replica.committed, command district.admit a → stays
   replica.restored, state a b c none b → excluded; no commitTimeout of applying
   replica.restored, index 2 → asking
-    says replica.request of 537 characters, digest a59231b4cbb31997
+    says replica.request of 537 characters, digest ddbcca76ded37443
     retry of asking in 600 ms; no commitTimeout of applying
   replica.restored, index 2, state a b c none b → excluded; no commitTimeout of applying
   replica.committed, command district.admit a, state none none b → excluded
     no commitTimeout of applying
   replica.committed, command district.dismiss b → stays
   wait → asking
-    says replica.request of 537 characters, digest a59231b4cbb31997
+    says replica.request of 537 characters, digest ddbcca76ded37443
     retry of asking in 600 ms; no commitTimeout of applying
 `);
 
@@ -358,7 +358,7 @@ given('a node; lamps.ready, canOverride false; replica.restored, state a b c b',
   in enrolled
   lamps.ready, canOverride false → stays
   lamps.ready, boundMs 1 → asking
-    says replica.request of 537 characters, digest a59231b4cbb31997
+    says replica.request of 537 characters, digest ddbcca76ded37443
     lacksOverrides = false
     retry of asking in 600 ms
 `);
@@ -366,15 +366,15 @@ given('a node; lamps.ready, canOverride false; replica.restored, state a b c b',
 given('a node; election.elected; replica.answered, index 1, owner enrolment', `
   in applying
   replica.committed, command district.admit b → asking
-    says replica.request of 537 characters, digest a59231b4cbb31997
+    says replica.request of 537 characters, digest ddbcca76ded37443
     retry of asking in 600 ms; no commitTimeout of applying
   replica.committed, command district.admit a → asking
-    says replica.request of 537 characters, digest a59231b4cbb31997
+    says replica.request of 537 characters, digest ddbcca76ded37443
     retry of asking in 600 ms; no commitTimeout of applying
   replica.committed, command district.admit a, state none none b → excluded
     no commitTimeout of applying
   replica.committed, command district.dismiss b → asking
-    says replica.request of 537 characters, digest a59231b4cbb31997
+    says replica.request of 537 characters, digest ddbcca76ded37443
     retry of asking in 600 ms; no commitTimeout of applying
 `);
 

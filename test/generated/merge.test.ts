@@ -32,12 +32,6 @@ const starts = {
       },
     },
   },
-  'a stored member': {
-    id: 'b', district: 'd', timing, store: 'sb', isApplicationMember: true, isStoredMember: true,
-  },
-  'a member of a replicated actor': {
-    id: 'b', district: 'd', timing, isApplicationMember: true, neverMerges: true,
-  },
 };
 
 /** Events by name. In a table, `wait` fires the next timer and `stall N` pauses for N ms. */
@@ -122,6 +116,7 @@ const events = {
     type: 'membership.sighted', peer: 'a', store: 'sa', group: '2.1.m.0', phase: 'member',
     isRetired: true, host: '127.0.0.1', port: 6000,
   },
+  'membership.sighted, group 2.1.z.0': { ...usual['membership.sighted'], group: '2.1.z.0' },
   'membership.sighted, no leader': {
     type: 'membership.sighted', peer: 'a', store: 'sa', group: '2.1.a.0', phase: 'member',
     host: '127.0.0.1', port: 6000,
@@ -135,7 +130,17 @@ const events = {
   'merge.ask, from c, store sc': { ...usual['merge.ask'], from: 'c', store: 'sc' },
   'merge.ask, group 2.1.a.0': { ...usual['merge.ask'], group: '2.1.a.0' },
   'merge.ask, isLeaderless false': { ...usual['merge.ask'], isLeaderless: false },
+  'merge.ask, no weight': {
+    type: 'merge.ask', from: 'a', group: '2.1.z.0', incarnation: 1, bytes: 100, district: 'd',
+    wanted: '2.1.m.0', reply: { host: '127.0.0.1', port: 6000 }, store: 'sa',
+    version: { digest: '0123456789abcdef', term: 1, index: 1, lacksFiles: true },
+    isLeaderless: true, follows: ['x'],
+  },
   'merge.ask, store other': { ...usual['merge.ask'], store: 'other' },
+  'merge.ask, version 0123456789abcdef 1 1 false': {
+    ...usual['merge.ask'],
+    version: { digest: '0123456789abcdef', term: 1, index: 1, lacksFiles: false },
+  },
   'merge.ask, version 0123456789abcdef 2 1 true': {
     ...usual['merge.ask'],
     version: { digest: '0123456789abcdef', term: 2, index: 1, lacksFiles: true },
@@ -192,10 +197,10 @@ const given = (moves: string, table: string) =>
 
 given('a node', `
   starts in alone
-    status = unverified; address = null; group = ""; firstVoters = []; leader = null;
-      leaderlessSinceAt = 0; targetCluster = ""; askedAt = 0; log = {base: null, first: 1, entries:
-      []}; countdowns = {}; startup = {}; committed = {merges: {records: 0, directions: [],
-      receipts: [], disputes: [], conflicts: []}, held: [], index: 0, term: 0}
+    status = unverified; address = null; group = ""; leader = null; leaderlessSinceAt = 0;
+      targetCluster = ""; askedAt = 0; log = {base: null, first: 1, entries: []}; countdowns = {};
+      startup = {}; committed = {merges: {records: 0, directions: [], receipts: [], disputes: [],
+      conflicts: []}, held: [], index: 0, term: 0}
   contract.changed → stays; timing.retryMs = 500
   wire.opened → stays; address = {host: 127.0.0.1, port: 6000}
   election.elected → stays; leader = b
@@ -207,9 +212,7 @@ given('a node', `
   membership.sighted, no leader → stays
   clock.due → stays
   clock.due, atMs 1 → stays
-  genesis.formed → watching
-    group = 2.1.m.0; firstVoters = [{node: a, store: sa}, {node: b, store: sb}, {node: c, store:
-      sc}]
+  genesis.formed → watching; group = 2.1.m.0
   replica.committed → stays
     committed.merges.records = 1; committed.merges.directions = [{group: 2.1.z.0, yields: true}];
       committed.index = 1; committed.term = 1
@@ -225,30 +228,14 @@ given('a node', `
 
 given('a node with an order', `
   starts in alone
-    stored = null; status = unverified; address = null; group = ""; firstVoters = []; leader = null;
-      leaderlessSinceAt = 0; targetCluster = ""; askedAt = 0; log = {base: null, first: 1, entries:
-      [{term: 1, command: {kind: order.give, intersection: x, order: dark, allowsAbsent: true}}]};
-      countdowns = {}; startup = {}; committed = {merges: {records: 0, directions: [], receipts: [],
-      disputes: [], conflicts: []}, held: [], index: 0, term: 0}
+    stored = null; status = unverified; address = null; group = ""; leader = null; leaderlessSinceAt
+      = 0; targetCluster = ""; askedAt = 0; log = {base: null, first: 1, entries: [{term: 1,
+      command: {kind: order.give, intersection: x, order: dark, allowsAbsent: true}}]}; countdowns =
+      {}; startup = {}; committed = {merges: {records: 0, directions: [], receipts: [], disputes:
+      [], conflicts: []}, held: [], index: 0, term: 0}
   wire.keysChanged, status dddddddddddddddddddddd dddddddddddddddddd → stays
     says merge.retired
     isRetired = true
-`);
-
-given('a stored member', `
-  starts in alone
-    status = unverified; address = null; group = ""; firstVoters = []; leader = null;
-      leaderlessSinceAt = 0; targetCluster = ""; askedAt = 0; log = {base: null, first: 1, entries:
-      []}; countdowns = {}; startup = {}; committed = {merges: {records: 0, directions: [],
-      receipts: [], disputes: [], conflicts: []}, held: [], index: 0, term: 0}
-`);
-
-given('a member of a replicated actor', `
-  starts in alone
-    status = unverified; address = null; group = ""; firstVoters = []; leader = null;
-      leaderlessSinceAt = 0; targetCluster = ""; askedAt = 0; log = {base: null, first: 1, entries:
-      []}; countdowns = {}; startup = {}; committed = {merges: {records: 0, directions: [],
-      receipts: [], disputes: [], conflicts: []}, held: [], index: 0, term: 0}
 `);
 
 given('a node; wire.opened', `
@@ -312,31 +299,6 @@ given('a node; replica.restored', `
 given('a node with an order; genesis.formed', `
   in watching
   membership.sighted, group 2.1.m.0, isRetired true, no leader → stays
-`);
-
-given('a stored member; genesis.formed', `
-  in watching
-  membership.sighted, peer c, store sc → stays
-  membership.sighted, store other → stays
-`);
-
-given('a member of a replicated actor; genesis.formed', `
-  in watching
-  membership.sighted → stays
-    says merge.blocked {group: 2.1.a.0, reason: the states of two replicated actors cannot be
-      merged}
-    says clock.wake {id: merge:unblock, atMs: 20000}
-  membership.sighted, peer c, store sc → stays
-    says merge.blocked {group: 2.1.a.0, reason: the states of two replicated actors cannot be
-      merged}
-    says clock.wake {id: merge:unblock, atMs: 20000}
-  membership.sighted, store other → stays
-    says merge.blocked {group: 2.1.a.0, reason: the states of two replicated actors cannot be
-      merged}
-    says clock.wake {id: merge:unblock, atMs: 20000}
-  membership.sighted, group 2.1.m.0 → stays
-  membership.sighted, no leader → stays
-  membership.sighted, group 2.1.m.0, isRetired true, no leader → stays; leaderlessSinceAt = -8000
 `);
 
 given('a node; wire.opened; genesis.formed', `
@@ -421,6 +383,21 @@ given('a node; genesis.formed; membership.sighted', `
   wait → watching; no retry of asking
 `);
 
+given('a node; genesis.formed; replica.committed', `
+  in watching
+  membership.sighted, group 2.1.z.0 → asking; targetCluster = 2.1.z.0; retry of asking in 600 ms
+`);
+
+given('a node; genesis.formed; membership.sighted, group 2.1.m.0, isRetired true, no leader', `
+  in watching
+  election.lost → stays; leaderlessSinceAt = 0
+  membership.sighted, group 1.1.a.0 → stays
+    says merge.blocked {group: 1.1.a.0, reason: "this recovered cluster has no leader: check the
+      network and start its voters; if they are lost, repeat the recovery"}
+    says clock.wake {id: merge:unblock, atMs: 20000}
+  membership.sighted, group 2.1.m.0, isRetired true, no leader → stays
+`);
+
 given('a node with an order; genesis.formed; membership.sighted', `
   in asking
   merge.welcome, from c → stays
@@ -428,17 +405,17 @@ given('a node with an order; genesis.formed; membership.sighted', `
   merge.welcome, confirmed 0000000000000000 0 0 3 1 → stays
 `);
 
-given('a node; genesis.formed; membership.sighted, group 2.1.m.0, isRetired true, no leader', `
+given('a node; wire.opened; election.elected; genesis.formed', `
   in watching
-  membership.sighted, group 1.1.a.0 → stays
-    says merge.blocked {group: 1.1.a.0, reason: "this recovered cluster has no leader: check the
-      network and start its voters; if they are lost, repeat the recovery"}
-    says clock.wake {id: merge:unblock, atMs: 20000}
-`);
-
-given('a member of a replicated actor; genesis.formed; membership.sighted', `
-  in watching
-  wait → stays; says merge.unblocked
+  merge.ask → stays
+    says wire.send {to: {host: 127.0.0.1, port: 6000}, message: merge.refuse {district: d, reason:
+      "the other cluster has no intersection for this node: if it is new, start it without
+      --wait-for-district", records: []}}
+  merge.ask, no weight → stays
+    says wire.send {to: {host: 127.0.0.1, port: 6000}, message: merge.welcome {district: d}}
+  merge.ask, version 0123456789abcdef 1 1 false → stays
+    says wire.send {to: {host: 127.0.0.1, port: 6000}, message: merge.invite {district: d, store:
+      "", reply: {host: 127.0.0.1, port: 6000}, part: 0}}
 `);
 
 given('a node; wire.opened; genesis.formed; membership.sighted', `
@@ -501,6 +478,13 @@ given('a node; genesis.formed; membership.sighted; merge.invite', `
   wait → asking; retry of asking in 600 ms; no retry of offering
 `);
 
+given('a node; genesis.formed; membership.sighted; merge.refuse, records r', `
+  in asking
+  merge.refuse, records r → stays
+    says merge.blocked {group: 2.1.a.0, reason: a reason}
+    says clock.wake {id: merge:unblock, atMs: 20000}
+`);
+
 given('a node; genesis.formed; membership.sighted; merge.welcome', `
   in yielding
   storage.written → yielded; says merge.yielded {group: 2.1.a.0}
@@ -513,27 +497,86 @@ given('a node with an order; genesis.formed; membership.sighted; merge.invite', 
   merge.welcome, confirmed 0000000000000000 0 0 3 1 → stays
 `);
 
-given('a node; genesis.formed; membership.sighted; wait', `
-  in watching
-  merge.invite → offering; retry of offering in 600 ms
-  merge.refuse → stays
-    says merge.blocked {group: 2.1.a.0, reason: a reason}
-    says clock.wake {id: merge:unblock, atMs: 20600}
-  merge.refuse, records r → stays
-    says storage.write {owner: merge, ticket: 2, puts: [{key: retired, value: true}], removes: []}
-    says merge.retired
-    says merge.blocked {group: 2.1.a.0, reason: a reason}
-    says clock.wake {id: merge:unblock, atMs: 20600}
-    isRetired = true
-  merge.welcome, confirmed 293d0e34df59f94e 0 0 3 1 → yielding
-    says storage.reset {owner: merge, ticket: 1, puts: [{key: group, value: {group: 2.1.a.0, voters:
-      []}}, {key: carried, value: {orders: [], index: 3, term: 1}}, {key: orders, value: {}}]}
-`);
-
 given('a node; wire.opened; genesis.formed; membership.sighted; merge.invite', `
   in offering
   wait → asking
     says wire.send {to: *, message: merge.ask {district: d, wanted: 2.1.a.0, reply: {host:
       127.0.0.1, port: 6000}, weight: 0}}
     retry of asking in 600 ms; no retry of offering
+`);
+
+given('a node; genesis.formed; membership.sighted; merge.refuse; merge.welcome', `
+  in yielding
+  wait → stays; says merge.unblocked
+`);
+
+given('a node; genesis.formed; membership.sighted; merge.invite; membership.sighted, group 2.1.m.0, isRetired true, no leader; stall 10000; wire.opened', `
+  in offering
+  wait → asking
+    says wire.send {to: *, message: merge.ask {district: d, wanted: 2.1.a.0, reply: {host:
+      127.0.0.1, port: 6000}, weight: 0, isLeaderless: true}}
+    retry of asking in 600 ms; no retry of offering
+`);
+
+given('a node; genesis.formed; membership.sighted; merge.invite; stall 10000; membership.sighted, group 2.1.m.0, isRetired true, no leader; merge.refuse', `
+  in watching
+  membership.sighted → asking; askedAt = 10000; retry of asking in 600 ms
+  membership.sighted, group 2.1.z.0 → asking
+    targetCluster = 2.1.z.0; askedAt = 10000
+    retry of asking in 600 ms
+  merge.invite → offering; retry of offering in 600 ms
+  merge.invite, from c, store sc → offering; retry of offering in 600 ms
+  merge.invite, district other → offering; retry of offering in 600 ms
+  merge.invite, store other → offering; retry of offering in 600 ms
+  merge.invite, part 1 → offering; retry of offering in 600 ms
+  merge.refuse → stays
+    says merge.blocked {group: 2.1.a.0, reason: a reason}
+    says clock.wake {id: merge:unblock, atMs: 30000}
+  merge.refuse, from c → stays
+    says merge.blocked {group: 2.1.a.0, reason: a reason}
+    says clock.wake {id: merge:unblock, atMs: 30000}
+  merge.refuse, district other → stays
+    says merge.blocked {group: 2.1.a.0, reason: a reason}
+    says clock.wake {id: merge:unblock, atMs: 30000}
+  merge.refuse, records r → stays
+    says storage.write {owner: merge, ticket: 2, puts: [{key: retired, value: true}], removes: []}
+    says merge.retired
+    says merge.blocked {group: 2.1.a.0, reason: a reason}
+    says clock.wake {id: merge:unblock, atMs: 30000}
+    isRetired = true
+  merge.refuse, unverified r → stays
+    says merge.blocked {group: 2.1.a.0, reason: a reason}
+    says clock.wake {id: merge:unblock, atMs: 30000}
+  merge.welcome, confirmed 293d0e34df59f94e 0 0 3 1 → yielding
+    says storage.reset {owner: merge, ticket: 1, puts: [{key: group, value: {group: 2.1.a.0, voters:
+      []}}, {key: carried, value: {orders: [], index: 3, term: 1}}, {key: orders, value: {}}]}
+`);
+
+given('a node with an order; genesis.formed; membership.sighted; merge.invite; stall 10000 × 2; election.elected', `
+  in offering
+  election.lost → stays; leader = null; leaderlessSinceAt = 20000
+`);
+
+given('a node; genesis.formed; membership.sighted; merge.invite; stall 10000; membership.sighted, group 2.1.m.0, isRetired true, no leader; merge.refuse; wire.opened', `
+  in watching
+  membership.sighted → asking
+    says wire.send {to: *, message: merge.ask {district: d, wanted: 2.1.a.0, reply: {host:
+      127.0.0.1, port: 6000}, weight: 0, isLeaderless: true}}
+    askedAt = 10000
+    retry of asking in 600 ms
+  merge.invite → offering
+    says wire.send of 304 characters, digest b7914e0d8ef0197f
+    retry of offering in 600 ms
+`);
+
+given('a node; genesis.formed; membership.sighted; merge.invite; stall 10000; membership.sighted, group 2.1.m.0, isRetired true, no leader; merge.refuse; merge.refuse, records r', `
+  in watching
+  merge.refuse, records r → stays
+    says merge.blocked {group: 2.1.a.0, reason: a reason}
+    says clock.wake {id: merge:unblock, atMs: 30000}
+`);
+
+given('a node; genesis.formed; membership.sighted; merge.invite; stall 10000; membership.sighted, group 2.1.m.0, isRetired true, no leader; wait; election.elected', `
+  in asking
+  membership.sighted, group 2.1.m.0, isRetired true, no leader → stays; leader = null
 `);

@@ -68,10 +68,10 @@ given('a node', `
     spawns 7.node.running from merge with 658 characters, digest 37778bed7243fb65
     spawns 8.node.running from detector with 467 characters, digest 89d5de77c9a08f22
     spawns 9.node.running from election with 502 characters, digest 16f76c4fdd20aa35
-    spawns 10.node.running from replica with 560 characters, digest 3ab251126ad7cf45
+    spawns 10.node.running from replica with 560 characters, digest 48ddf70ab957f015
     spawns 11.node.running from progress with 467 characters, digest 89d5de77c9a08f22
     spawns 12.node.running from lease with 467 characters, digest 89d5de77c9a08f22
-    spawns 13.node.running from enrolment with 1262 characters, digest f81436485e4e58c7
+    spawns 13.node.running from enrolment with 1262 characters, digest 38957e9a9eadbdff
     spawns 14.node.running from electorate with 467 characters, digest 89d5de77c9a08f22
     spawns 15.node.running from timekeeper with 483 characters, digest 1018ba5b2150e727
     spawns 16.node.running from timebase with 534 characters, digest e290207d226cb00f

@@ -2118,8 +2118,16 @@ given('a node; genesis.formed; election.elected; storage.written, ticket 1; repl
       df65ec3e2c37e9e0, term: 1}}}, {term: 1, command: {kind: actor.commit, term: 1, text: "{}",
       receipts: []}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket: 2, index: 2}]
   replica.request, command actor.commit (2) → stays
-    says replica.answered {owner: x, ticket: 1, problems: ["the state was computed in term 2, but
-      the term is 1"], transient: false}
+    says replica.appended {index: 2, term: 1, matched: 2, commit: 1}
+    says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000002, value: {term: 1,
+      command: {kind: actor.commit, term: 2, text: "{}", receipts: []}}}], removes: [{from:
+      log/000000000002, until: "log/~"}]}
+    says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 1, prevTerm: 1, entries:
+      [{term: 1, command: {kind: actor.commit, term: 2, text: "{}", receipts: []}}], commit: 1}}
+    says replica.answered {owner: x, ticket: 1, problems: [], transient: false, index: 2}
+    log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
+      df65ec3e2c37e9e0, term: 1}}}, {term: 1, command: {kind: actor.commit, term: 2, text: "{}",
+      receipts: []}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket: 2, index: 2}]
   replica.nack, no isMember, no lost, term 1 → stays
     says wire.send {to: a, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
       [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:

@@ -120,7 +120,7 @@ export const migrationMachine = setup({
     },
     /** Compares by identity, because most commands change neither. */
     hasNewRosterOrMerges: ({ context: { members, committed }, event }) => {
-      assertEvent(event, ['replica.committed', 'replica.restored']);
+      assertEvent(event, 'replica.committed');
       const { members: next = members, merges = committed.merges } = event.state ?? {};
       return next !== members || merges !== committed.merges;
     },
@@ -242,7 +242,6 @@ export const migrationMachine = setup({
     },
     'replica.restored': {
       description: 'Records the roster and the committed merge decisions.',
-      guard: 'hasNewRosterOrMerges',
       actions: 'recordState',
     },
     'clock.due': {

@@ -11,7 +11,7 @@
  *
  * *Age.* An override may outlast its time, but a preemption stops all other traffic. A call's
  * countdown is therefore not resumed from the store, and a node serves no call of unknown age:
- * - A node knows the age of an entry that it received before the commit (`call-entries.ts`).
+ * - A node knows the age of an entry that it received before the commit (`isTimed` in `state-machine.ts`).
  * - After a restart, a partition or a snapshot, it asks the leader.
  * - The intersection's node and the voters always ask, because a stalled process reads old messages
  *   as if they were new. That costs one round trip. A node that keeps hearing a leader but gets no
