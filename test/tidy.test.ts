@@ -227,7 +227,8 @@ describe('the layers', () => {
     const files = new Set(
       within('machines')
         .filter(
-          ({ code, path }) => /export const \w+Machine\b/.test(code) && !composers.includes(path),
+          ({ code, path }) =>
+            /export const (?!create)\w+(?<!State)Machine\b/.test(code) && !composers.includes(path),
         )
         .map(({ path }) => path),
     );

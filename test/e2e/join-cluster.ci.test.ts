@@ -8,7 +8,7 @@ import {
   joinCluster,
   machines,
 } from '../../library/greenwave.ts';
-import { findMachineFile } from '../../xstate-tools/test-generator/command/machine-file.ts';
+import { findChartFile } from '../../xstate-tools/test-generator/command/machine-file.ts';
 import { firstNodePort } from '../ports.ts';
 import { discoveryPort } from './processes.ts';
 
@@ -42,7 +42,7 @@ test('a member runs no machine of the signals, but an observer of a district run
       (name) => !currentNode.getSnapshot(name),
     );
   expect(listMissing(member)).toEqual(
-    Object.keys(machines).filter((name) => findMachineFile(name).startsWith('machines/signals/')),
+    Object.keys(machines).filter((name) => !findChartFile(name).startsWith('machines/cluster/')),
   );
   expect(listMissing(observer)).toEqual([]);
 });

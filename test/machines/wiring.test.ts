@@ -20,14 +20,18 @@ import { sessionMachine } from '../../gateways/rsmp/session/session.ts';
 import { electionMachine } from '../../machines/cluster/consensus/election.ts';
 import { nodeMachines } from '../../machines/node.ts';
 import { otherMachines } from '../../machines/other-machines.ts';
-import { findMachineFile } from '../../xstate-tools/test-generator/command/machine-file.ts';
+import {
+  findChartFile,
+  findMachineFile,
+} from '../../xstate-tools/test-generator/command/machine-file.ts';
 import { ROOT } from '../source-text.ts';
 import { ANY_EVENT, listUses, type Use } from './wiring.ts';
 
 const { node: _, ...others } = otherMachines;
-const MACHINES: readonly { file: string; machine: AnyStateMachine }[] = [
+const MACHINES: readonly { file: string; chart?: string; machine: AnyStateMachine }[] = [
   ...Object.entries({ ...nodeMachines, ...others }).map(([name, machine]) => ({
     file: findMachineFile(name),
+    chart: findChartFile(name),
     machine,
   })),
   { file: 'gateways/city/corridor/corridor.ts', machine: corridorMachine },
@@ -76,9 +80,9 @@ const findMiswired = (machine: AnyStateMachine): string[] => [
   ),
 ];
 
-describe.each(MACHINES)('$file', ({ file, machine }) => {
+describe.each(MACHINES)('$file', ({ file, chart = file, machine }) => {
   // A large machine keeps its guards and actions in a file beside its statechart.
-  const source = [file, file.replace(/\.ts$/, '-setup.ts')]
+  const source = [...new Set([file, chart, chart.replace(/\.ts$/, '-setup.ts')])]
     .map((one) => join(ROOT, one))
     .filter(existsSync)
     .map((path) => readFileSync(path, 'utf8'))

@@ -31,7 +31,7 @@ import { detectorAssignmentSchema, numberedLaneSchema } from '../../protocol/dis
 import { numberedPlanSchema } from '../../protocol/district/plan.ts';
 import { resolvePackagePath } from '../../runtime/files/installation.ts';
 import { readChart } from '../../visualizer/views/statecharts/read-chart.ts';
-import { findMachineFile } from '../../xstate-tools/test-generator/command/machine-file.ts';
+import { findChartFile } from '../../xstate-tools/test-generator/command/machine-file.ts';
 import { mutantReport, mutantScores } from '../mutation/report.ts';
 import { alarmCodes, alarmKinds } from './alarm-page.ts';
 import { formatChartTables } from './chart-tables.ts';
@@ -119,7 +119,7 @@ const contractExample = (): string => {
 
 /** Returns the first sentence of the header comment of a machine's source file. */
 const readMachineSummary = (machineName: string): string => {
-  const text = readFileSync(`${ROOT}${findMachineFile(machineName)}`, 'utf8');
+  const text = readFileSync(`${ROOT}${findChartFile(machineName)}`, 'utf8');
   const comment = /^\/\*\*([\s\S]*?)\*\//.exec(text)?.[1] ?? '';
   const header = comment
     .replace(/\s*\*\s?/g, ' ')
@@ -135,7 +135,7 @@ const charts = (): string =>
         `## ${topic}`,
         ...machines.flatMap(([machineName, machine]) => [
           `### ${machineName}`,
-          `${readMachineSummary(machineName)} (\`${findMachineFile(machineName)}\`)`,
+          `${readMachineSummary(machineName)} (\`${findChartFile(machineName)}\`)`,
           formatMermaid(readChart(machineName, machine)),
           ...formatChartTables(readChart(machineName, machine)),
         ]),

@@ -13,7 +13,7 @@ import { journalTable } from '../../protocol/district/journal/journal.ts';
 import { commandTable } from '../../protocol/district/log/log-commands.ts';
 import { resolvePackagePath } from '../../runtime/files/installation.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { findMachineFile } from '../../xstate-tools/test-generator/command/machine-file.ts';
+import { findChartFile } from '../../xstate-tools/test-generator/command/machine-file.ts';
 import { type Field, fieldsOf, formatShortType, formatType } from './schema-text.ts';
 
 const ROOT = resolvePackagePath('./');
@@ -39,7 +39,7 @@ const topicOf = (name: string): string => {
   const [owner = ''] = name.split('.');
   if (!Object.hasOwn(nodeMachines, owner) && owner !== 'peer')
     return EFFECT_TOPICS[owner] ?? 'Node';
-  const folder = findMachineFile(owner).split('/').at(-2) ?? '';
+  const folder = findChartFile(owner).split('/').at(-2) ?? '';
   return `${folder[0]?.toUpperCase()}${folder.slice(1).replaceAll('-', ' ')}`;
 };
 

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { resolvePackagePath } from '../../runtime/files/installation.ts';
 import { listStateNodes } from '../../xstate-tools/test-generator/chart-elements.ts';
-import { findMachineFile } from '../../xstate-tools/test-generator/command/machine-file.ts';
+import { findChartFile } from '../../xstate-tools/test-generator/command/machine-file.ts';
 import { allMachines } from '../../xstate-tools/test-generator/event-domains/all-machines.ts';
 import { listDependencies } from '../build/source-imports.ts';
 import { type Mutation, Mutations } from './mutations.ts';
@@ -94,9 +94,9 @@ export const roundsOf = (suite: TestSuite, subject: Subject): readonly (readonly
 
 /** Lists the file of a machine and its parts, such as `phases-setup.ts` beside `phases.ts`. */
 const listParts = (name: Machine): string[] => {
-  const folder = dirname(findMachineFile(name));
+  const folder = dirname(findChartFile(name));
   const parts = readdirSync(`${ROOT}${folder}`).filter((file) => file.startsWith(`${name}-`));
-  return [...parts.sort().map((file) => `${folder}/${file}`), findMachineFile(name)];
+  return [...parts.sort().map((file) => `${folder}/${file}`), findChartFile(name)];
 };
 
 /**
@@ -104,8 +104,8 @@ const listParts = (name: Machine): string[] => {
  * which no behaviour shows.
  */
 const listModules = (name: Machine): string[] => {
-  const folder = dirname(findMachineFile(name));
-  const loaded = listDependencies(resolve(ROOT, findMachineFile(name)));
+  const folder = dirname(findChartFile(name));
+  const loaded = listDependencies(resolve(ROOT, findChartFile(name)));
   return readdirSync(`${ROOT}${folder}`)
     .filter((file) => file !== 'invariants.ts')
     .sort()

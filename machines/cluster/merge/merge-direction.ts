@@ -2,11 +2,11 @@
  * Decides which of two clusters of one name yields, if they were bootstrapped or recovered separately.
  * `migration.ts` applies these rules, and so does a state machine that hands over its state first.
  *
- * A node asks to join a cluster whose name ranks higher (`cluster-name.ts`). Within one generation, that
- * cluster then decides in its log, once, which of the two yields: it does so itself if the other is more
- * established. There is one decision for each pair, so two clusters never yield to each other. A node
- * that has had no leader for longer than an election can take may join any cluster, except one of an
- * earlier generation.
+ * A node asks to join a cluster whose name ranks higher (`cluster-name.ts`). Within one generation,
+ * that cluster then decides in its log, once, which of the two yields: it does so itself if the
+ * other is more established. There is one decision for each pair, so two clusters never yield to
+ * each other. A node that has had no leader for longer than an election can take may join any
+ * cluster, except one of an earlier generation.
  *
  * Rejected alternative: comparing sizes on both sides. Sizes change, so two clusters could yield to
  * each other.

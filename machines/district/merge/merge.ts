@@ -6,11 +6,12 @@
  * *Direction.* `machines/cluster/merge/merge-direction.ts` decides which of two clusters yields.
  *
  * *State transfer.* The node offers the state at the end of its stored log, because it cannot know
- * which entries are committed. The other leader appends what is new (`transfer/incoming-transfer.ts`), and
- * confirms the state transfer's version once that is committed. The node moves only if that version
- * covers its log. Committing a state transfer changes a cluster's own digest, so two clusters
- * cannot both be erased in reliance on each other, and the cluster that commits the last transfer
- * keeps its majority. If a state transfer is impossible, the node stays and reports why.
+ * which entries are committed. The other leader appends what is new
+ * (`transfer/incoming-transfer.ts`), and confirms the state transfer's version once that is
+ * committed. The node moves only if that version covers its log. Committing a state transfer
+ * changes a cluster's own digest, so two clusters cannot both be erased in reliance on each other,
+ * and the cluster that commits the last transfer keeps its majority. If a state transfer is
+ * impossible, the node stays and reports why.
  *
  * *Move.* The node erases its store, assigns it a new id, and writes the other cluster's name and
  * its own intersection's orders to it, all in one durable step. From the moment it requests that

@@ -112,7 +112,7 @@ test.each([
   {
     fault: 'an admission drops the other members',
     invariant: 'the roster is kept',
-    file: 'machines/district/commands/admission.ts',
+    file: 'machines/cluster/commands/roster.ts',
     replace: 'node !== member.node)',
     by: 'node !== member.node && !state.merges)',
   },
