@@ -138,7 +138,7 @@ test.each<[string, (member: Member) => unknown, number]>([
     'fails an assertion',
     ({ currentNode }) => {
       Object.assign(currentNode.getSnapshot('replica')?.context ?? {}, { commit: 99 });
-      void currentNode.propose({ kind: 'timetable.set' });
+      void currentNode.propose({ kind: 'merge.record' });
     },
     1,
   ],

@@ -67,7 +67,7 @@ test('a disk that has turned read-only can be unmounted, and is used again once 
   await expect.poll(() => member.currentNode.read(), WAIT).toHaveProperty('state');
   // ext4 does the same after an error.
   expect(succeeds('mount', '-o', 'remount,abort', disk)).toBe(true);
-  void member.currentNode.propose({ kind: 'timetable.set' });
+  void member.currentNode.propose({ kind: 'merge.record' });
   await expect.poll(() => errors.join(), WAIT).toContain('cannot be written');
   await expect.poll(() => succeeds('umount', disk), { ...WAIT, interval: 500 }).toBe(true);
   const failed = member.currentNode;

@@ -110,7 +110,7 @@ const usual = {
       },
     },
   },
-  'storage.written': { type: 'storage.written', owner: 'merge', ticket: 1 },
+  'storage.written': { type: 'storage.written', owner: 'migration', ticket: 1 },
   'wire.opened': { type: 'wire.opened', host: '127.0.0.1', port: 6000, isUnicast: true },
 };
 const events = {
@@ -295,8 +295,8 @@ given('a stored member; election.elected; genesis.formed', `
   merge.ask, version 0123456789abcdef 2 1 true → stays
     says wire.send {to: {host: 127.0.0.1, port: 6000}, message: merge.welcome {district: d}}
   merge.ask, isLeaderless false → stays
-    says replica.request {owner: merge, ticket: 1, command: {kind: merge.record, direction: {group:
-      2.1.z.0, yields: false}}}
+    says replica.request {owner: migration, ticket: 1, command: {kind: merge.record, direction:
+      {group: 2.1.z.0, yields: false}}}
   merge.ask, storedVoters c d → stays
     says wire.send {to: {host: 127.0.0.1, port: 6000}, message: merge.welcome {district: d}}
   merge.ask, follows none → stays
@@ -321,21 +321,21 @@ given('a stored member; genesis.formed; membership.sighted', `
     says merge.blocked {group: 2.1.a.0, reason: a reason}
     says clock.wake {id: merge:unblock, atMs: 20000}
   merge.welcome → yielding
-    says storage.reset {owner: merge, ticket: 1, puts: [{key: group, value: {group: 2.1.a.0, voters:
-      []}}]}
+    says storage.reset {owner: migration, ticket: 1, puts: [{key: group, value: {group: 2.1.a.0,
+      voters: []}}]}
     no retry of member.asking
   merge.welcome, from c → yielding
-    says storage.reset {owner: merge, ticket: 1, puts: [{key: group, value: {group: 2.1.a.0, voters:
-      []}}]}
+    says storage.reset {owner: migration, ticket: 1, puts: [{key: group, value: {group: 2.1.a.0,
+      voters: []}}]}
     no retry of member.asking
   merge.welcome, group 1.1.a.0 → stays
   merge.welcome, district other → yielding
-    says storage.reset {owner: merge, ticket: 1, puts: [{key: group, value: {group: 2.1.a.0, voters:
-      []}}]}
+    says storage.reset {owner: migration, ticket: 1, puts: [{key: group, value: {group: 2.1.a.0,
+      voters: []}}]}
     no retry of member.asking
   merge.welcome, confirmed 0123456789abcdef 2 1 true 1 1 → yielding
-    says storage.reset {owner: merge, ticket: 1, puts: [{key: group, value: {group: 2.1.a.0, voters:
-      []}}]}
+    says storage.reset {owner: migration, ticket: 1, puts: [{key: group, value: {group: 2.1.a.0,
+      voters: []}}]}
     no retry of member.asking
   wait → member.watching; no retry of member.asking
 `);

@@ -61,7 +61,7 @@ export type Events =
   | FactOf<'wire.opened' | 'storage.written' | 'contract.changed' | 'clock.due'>
   | FactOf<'replica.committed' | 'replica.restored' | 'replica.configured'>;
 
-const OWNER = 'merge';
+const OWNER = 'migration';
 const REPLICATED = 'the states of two replicated actors cannot be merged';
 const SMALLER = 'A smaller cluster has a leader, but this member waits for its stored one';
 

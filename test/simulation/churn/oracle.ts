@@ -63,7 +63,7 @@ export class Oracle {
     );
     every(COMMAND_MS, () => {
       for (const member of members.up.filter((one) => isActive(one) && one.leader === one.id))
-        void member.handle?.currentNode.propose({ kind: 'timetable.set' });
+        void member.handle?.currentNode.propose({ kind: 'merge.record' });
     });
   }
 
@@ -184,7 +184,7 @@ export class Oracle {
   #onReset(member: Member): void {
     const replica = replicaOf(member);
     if (!replica) return;
-    const isMerge = member.handle?.currentNode.getSnapshot('merge')?.matches('yielding');
+    const isMerge = member.handle?.currentNode.getSnapshot('migration' as 'merge')?.matches('yielding');
     const isRetired = replica.state.retired?.some(({ store }) => store === replica.store);
     this.counts[isMerge ? 'merges' : isRetired ? 'retirements' : 'abandonments'] += 1;
     if (isMerge || isRetired || logEndOf(member) === 0 || this.#ended.has(member.cluster)) return;

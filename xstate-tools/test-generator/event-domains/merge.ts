@@ -121,7 +121,7 @@ export const migration: EventDomain = {
     'membership.sighted isRetired': [undefined],
     'membership.sighted isOutdated': [undefined],
     'membership.sighted leader': ['a', undefined],
-    'storage.written owner': ['merge', 'replica'],
+    'storage.written owner': ['migration', 'replica'],
   },
   stallsMs: [10_000],
 };
