@@ -26,6 +26,8 @@ export interface StateMachine<S extends State = State, C extends Command = Comma
   readonly stateSchema: TSchema;
   /** Returns the JSON of a snapshot for a follower. Defaults to the whole state. */
   writeSnapshot?(state: S, request: { readonly omitsHistory?: boolean }): string;
+  /** False if a leader's snapshot lacks something of the state that this follower has committed. */
+  continues?(snapshot: S, committed: S): boolean;
 
   /** True if `replica.committed` is to say when the entry was appended. */
   isTimed?(command: C): boolean;

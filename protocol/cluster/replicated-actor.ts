@@ -75,3 +75,14 @@ export const findOutcome = (ledger: Ledger, batch: Batch): Receipt | 'new' | 'un
   if (receipt) return receipt.through >= batch.first ? receipt : 'new';
   return ledger.horizon > batch.since ? 'unknown' : 'new';
 };
+
+/** False if `later` cannot have followed from `earlier`, because it lacks one of its receipts. */
+export const continuesLedger = (later: Ledger, earlier: Ledger): boolean =>
+  later.revision >= earlier.revision &&
+  earlier.receipts.every(
+    ({ session, through, revision }) =>
+      later.horizon >= revision ||
+      later.receipts.some(
+        (one) => one.session === session && one.through >= through && one.revision >= revision,
+      ),
+  );

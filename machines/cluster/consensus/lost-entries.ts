@@ -12,7 +12,8 @@
  * - Otherwise the alarm lasts until an operator gives one branch a new name with `recover`.
  *
  * Entries are compared by index and term, so a fork stays undetected if both branches have reached
- * the same index in the same term, or if the leader can only send a snapshot.
+ * the same index in the same term under the same leader. A snapshot has no terms, so only the state
+ * machine can tell that it lacks something (`continues`).
  *
  * Rejected alternative: the leader includes each follower's acknowledged index in its messages, so
  * that a follower with a restored store detects the rollback before anything is lost. This doubles
@@ -21,9 +22,11 @@
 
 import type { Emitted, InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import { isKind } from '../../../protocol/cluster/log-commands.ts';
+import type { Snapshot } from '../../../protocol/cluster/stored-log.ts';
 import { suggestCommand } from '../../../protocol/suggested-command.ts';
-import { lastIndexOf, lastVoterChangeOf, termAt } from './log.ts';
-import { isFromOtherLeader } from './replica-follower.ts';
+import { applyEntry, type StateMachine } from '../state-machine.ts';
+import { entriesAfter, lastIndexOf, lastVoterChangeOf, termAt } from './log.ts';
+import { dropPartialSnapshot, isFromOtherLeader } from './replica-follower.ts';
 import { type Replica, type Step, votersOf } from './replica-state.ts';
 
 /** Maximum number of stale leaders to remember. */
@@ -95,12 +98,37 @@ export const refuseStaleLeader = (
   replica: Replica,
   event: InboundMessageOf<'replica.prepare'>,
 ): Step | undefined => {
-  const { id, isObserver, staleLeaders = [] } = replica;
-  const { from, term } = event;
-  const lost = findKnownCommit(replica);
   if (isFromOtherLeader(replica, event)) return undefined;
-  if (!conflictsWithCommitted(replica, lost, event) && !hasOtherLeader(replica, event))
-    return undefined;
+  const hasForked =
+    conflictsWithCommitted(replica, findKnownCommit(replica), event) ||
+    hasOtherLeader(replica, event);
+  return hasForked ? refuseLeader(replica, event) : undefined;
+};
+
+/** Follower only: returns the refusal if the leader's snapshot lacks committed entries. */
+export const refuseStaleSnapshot = (
+  stateMachine: StateMachine,
+  replica: Replica,
+  { index, term, state }: Snapshot,
+): Step | undefined => {
+  const { log, commit, leader } = replica;
+  if (!stateMachine.continues || leader === null) return undefined;
+  const known = findKnownCommit(replica);
+  const committed = entriesAfter(log, commit, known - commit).reduce(
+    (before, { command }) => applyEntry(stateMachine, before, command),
+    replica.state,
+  );
+  // A new leader may not know yet how much is committed.
+  const isSound =
+    index < known ? termAt(log, index) === term : stateMachine.continues(state, committed);
+  return isSound
+    ? undefined
+    : refuseLeader(dropPartialSnapshot(replica), { from: leader, term: replica.term });
+};
+
+const refuseLeader = (replica: Replica, { from, term }: { from: string; term: number }): Step => {
+  const { id, isObserver, staleLeaders = [] } = replica;
+  const lost = findKnownCommit(replica);
   const leaders = [...staleLeaders, from].slice(-STALE_LEADERS_MAX);
   const message = { type: 'replica.nack' as const, term, index: lost, lost, isMember: !isObserver };
   return {

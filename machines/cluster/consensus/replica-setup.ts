@@ -21,6 +21,7 @@ import {
   forgetStaleLeader,
   handleLossReport,
   refuseStaleLeader,
+  refuseStaleSnapshot,
 } from './lost-entries.ts';
 import {
   acknowledge,
@@ -345,7 +346,10 @@ export const createReplicaSetup = (stateMachine: StateMachine, moreActions: obje
       dropPartialSnapshot: replicaAction((replica) => unchanged(dropPartialSnapshot(replica))),
       receiveChunk: replicaAction((replica, event) => {
         assertEvent(event, 'replica.chunk');
-        return receiveChunk(stateMachine, replica, event);
+        const step = receiveChunk(stateMachine, replica, event);
+        return (
+          (step.isComplete && refuseStaleSnapshot(stateMachine, replica, step.next.base)) || step
+        );
       }),
       recordDurableIndex: replicaAction((replica, event) => {
         assertEvent(event, 'storage.written');

@@ -13,7 +13,11 @@ import {
   memberCommands,
   memberStateSchema,
 } from '../../../protocol/cluster/member-commands.ts';
-import { EMPTY_LEDGER, RECEIPTS_MAX } from '../../../protocol/cluster/replicated-actor.ts';
+import {
+  continuesLedger,
+  EMPTY_LEDGER,
+  RECEIPTS_MAX,
+} from '../../../protocol/cluster/replicated-actor.ts';
 import { applyClusterCommand } from '../commands/cluster-commands.ts';
 import { memoiseApply, type StateMachine } from '../state-machine.ts';
 
@@ -58,4 +62,6 @@ export const memberStateMachine: StateMachine<MemberState, MemberCommand> = {
   },
   stateSchema: memberStateSchema,
   writeSnapshot: (state) => JSON.stringify({ ...state, registers: NO_REGISTERS }),
+  continues: (snapshot, committed) =>
+    continuesLedger(snapshot.actor ?? EMPTY_LEDGER, committed.actor ?? EMPTY_LEDGER),
 };

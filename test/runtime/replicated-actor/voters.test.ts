@@ -153,6 +153,7 @@ describe('a restored store', () => {
   test.each([
     ['other entries', 3, false],
     ['other entries of the same term', 3, true],
+    ['a snapshot', 400, false],
   ])(
     'that is not recognised stops the intact member, which gets %s',
     async (_, count, hasNewTerm) => {
@@ -171,4 +172,12 @@ describe('a restored store', () => {
       expect(readLog()).toEqual(before);
     },
   );
+});
+
+test('a member that has missed a compacted log accepts the snapshot', async () => {
+  const { cluster, leader, follower, add, read } = await found('abc');
+  await add(follower);
+  cluster.crash(follower);
+  await add(leader, 400);
+  expect(await read(cluster.start(follower.id))).toBe(401);
 });

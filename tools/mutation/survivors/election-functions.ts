@@ -14,12 +14,11 @@ export const electionFunctions = {
   'The mutant only adds a field that is undefined, which a table does not show.': [
     'recordFollowerHeartbeat: without cannotWrite',
     'buildVoteResponse: without refusal',
+    'recordGrant: without copies',
+    'context: without isCopy',
   ],
   'No test case has a stale leader that asks for a vote in a later term, after the node has voted.':
-    [
-      'checkCastVote: without request.term === term',
-      'checkCastVote: without request.term === term (2)',
-    ],
+    ['checkCastVote: without request.term === term'],
   'No test case has a network so slow that the timeouts reach their limits, or delay the first quorum check.':
     [
       'delays: min without BACKOFF_MAX (2)',
@@ -27,5 +26,6 @@ export const electionFunctions = {
       'scheduleQuorumCheck: === becomes !==',
       'scheduleQuorumCheck: max without firstMs',
     ],
+  'No test case campaigns without any voter.': ['hasWon: max without 1'],
   'No test case starts in term 0.': ['emitStoredTerm: > becomes >='],
 };
