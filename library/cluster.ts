@@ -1,13 +1,13 @@
 /**
  * The entry point `greenwave/cluster`: discovery, failure detection, leader election and a replicated
- * actor for an application's own processes. It loads no simulation, study or integration.
+ * actor for an application's own processes. It imports nothing of districts, signals or cabinets.
  */
 
 /// <reference types="node" preserve="true" />
 
 export { ConfigError } from '../protocol/assert.ts';
 export type { ClusterEvent, ClusterRequest } from '../protocol/cluster/application-events.ts';
-export type { Fact } from '../protocol/district/events/event.ts';
+export type { Fact } from '../protocol/cluster/event.ts';
 export type { ClusterMemberInput } from '../runtime/cluster-member/cluster-member.ts';
 export { clusterMember } from '../runtime/cluster-member/cluster-member.ts';
 export type { JoinClusterOptions } from '../runtime/cluster-member/join-cluster.ts';

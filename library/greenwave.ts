@@ -19,25 +19,26 @@ export type { Clock, Suspension, WatchSuspension } from '../actors/bus/clock.ts'
 export { realClock } from '../actors/bus/clock.ts';
 export type { LampHandlers, LampPort, OpenLamps } from '../actors/district/io/lamps.ts';
 export type { OpenSensors, SensorListener, SensorPort } from '../actors/district/io/sensors.ts';
+export type { Store } from '../actors/district/io/store.ts';
 export type {
   GreenwaveNode,
   NodeOptions,
   Reading,
   SurveyOptions,
 } from '../actors/district/node/node-types.ts';
-export type { Batch, Store } from '../actors/io/storage.ts';
+export type { Batch } from '../actors/io/storage.ts';
 export { volatileStore } from '../actors/io/storage.ts';
 export type { Answer } from '../actors/requests/request-client.ts';
-export type { JoinClusterOptions } from '../runtime/cluster-member/join-cluster.ts';
-export { joinCluster } from '../runtime/cluster-member/join-cluster.ts';
 export { createNode } from '../runtime/district/create-node.ts';
 export { readDistrict } from '../runtime/district/files/district-file.ts';
 export { runNode } from '../runtime/district/host/run-node.ts';
+export type { RunNodeOptions, RunningNode } from '../runtime/district/host/run-node-options.ts';
+export type { JoinClusterOptions } from '../runtime/district/observe-district.ts';
+export { joinCluster } from '../runtime/district/observe-district.ts';
+export { openLevelStore } from '../runtime/district/store/district-store.ts';
 export { OperatorError } from '../runtime/files/operator-error.ts';
-export type { RunningNode } from '../runtime/host/node-host.ts';
-export type { ExitReason, RunNodeOptions } from '../runtime/host/run-node-options.ts';
+export type { ExitReason } from '../runtime/host/node-host.ts';
 export { newIncarnation, newStoreId } from '../runtime/store/level-store.ts';
-export { openLevelStore } from '../runtime/store/store-opening.ts';
 
 // The lamp driver and custom lamp hardware.
 
@@ -98,13 +99,13 @@ export { enrolmentMachine } from '../machines/district/description/enrolment.ts'
 export { reloadMachine } from '../machines/district/description/reload.ts';
 export { startupMachine } from '../machines/district/description/startup.ts';
 export { mergeMachine } from '../machines/district/merge/merge.ts';
+export type { NodeInput } from '../machines/district/node-input.ts';
 export { callsMachine } from '../machines/district/orders/calls.ts';
 export { ordersMachine } from '../machines/district/orders/orders.ts';
 export { replicaMachine } from '../machines/district/replicated-state/replica.ts';
 export { timebaseMachine } from '../machines/district/time-base/timebase.ts';
 export { incarnationsMachine } from '../machines/incarnations.ts';
 export { nodeMachine, nodeMachines as machines } from '../machines/node.ts';
-export type { NodeInput } from '../machines/node-input.ts';
 export { coordinationMachine } from '../machines/signals/coordination/coordination.ts';
 export { timetableMachine } from '../machines/signals/coordination/timetable.ts';
 export { fallbackMachine } from '../machines/signals/fallback/fallback.ts';

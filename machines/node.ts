@@ -20,12 +20,13 @@ import { statusOf as reportStatus, startupMachine } from './district/description
 import { DISTRICT_WAIT_MS } from './district/description/startup-setup.ts';
 import {
   deriveStatus,
-  hasLog,
   isUnusedStore,
   withholdsFile,
 } from './district/description/startup-status.ts';
 import { findOrdersAhead } from './district/merge/carried.ts';
 import { mergeMachine } from './district/merge/merge.ts';
+import type { NodeInput } from './district/node-input.ts';
+import { intersectionInput, storedStateInput } from './district/node-input.ts';
 import { callsMachine } from './district/orders/calls.ts';
 import { ordersMachine } from './district/orders/orders.ts';
 import { recoverOrders } from './district/orders/stored-orders.ts';
@@ -34,8 +35,6 @@ import { replicaMachine } from './district/replicated-state/replica.ts';
 import { timebaseMachine } from './district/time-base/timebase.ts';
 import { clusterChildren, enrolmentInput, replicaInput } from './member.ts';
 import { baseInput } from './member-input.ts';
-import type { NodeInput } from './node-input.ts';
-import { intersectionInput, storedStateInput } from './node-input.ts';
 import { coordinationMachine } from './signals/coordination/coordination.ts';
 import { scheduleWatcher } from './signals/coordination/schedule-watcher.ts';
 import { recoverStoredPlan } from './signals/coordination/stored-plan.ts';
@@ -48,6 +47,7 @@ import { witnessMachine } from './signals/shared-intersection/witness.ts';
 import { modeMachine } from './signals/signal-control/mode.ts';
 import { phasesMachine } from './signals/signal-control/phases.ts';
 import { arrivalsMachine } from './signals/vehicle-detection/arrivals.ts';
+import { hasLog } from './stored-state.ts';
 import {
   createMissingEffect,
   createSupervisor,

@@ -1,34 +1,44 @@
-/** The persisted state that a node loads from its store on start-up. */
-
-import type { StoredLog } from '../protocol/district/log/stored-log.ts';
-import type { StartupRecord } from './district/description/startup-status.ts';
-import type { Carried } from './district/merge/carried.ts';
-import type { StoredCountdowns } from './district/orders/countdowns.ts';
-import type { StoredOrders } from './district/orders/stored-orders.ts';
-import type { Followed } from './followed-commands.ts';
+/**
+ * The persisted state that a node loads from its store on start-up. A store has one format for all users
+ * of the cluster, so it reads a district's values too, and leaves their meaning to `district/stored-state.ts`.
+ */
+import type { Write } from '../protocol/cluster/requests.ts';
+import type { StoredLog } from '../protocol/cluster/stored-log.ts';
 import type { MemberStored } from './member-input.ts';
+
+/** Why a node may have lost something that it had stored, or `accepted` once that no longer matters. */
+export type StoredLoss = 'damagedStore' | 'unreadableStore' | 'lockedOut' | 'accepted';
+
+/** What a store records about start-up. It survives a merge. */
+export interface StartupRecord {
+  /** True once a peer has supplied the node while it waited, or an operator has recovered it. */
+  readonly isSupplied?: boolean;
+  /** Removed once the store has its cluster's log again. */
+  readonly loss?: StoredLoss;
+}
 
 /** All state that must survive a node restart. */
 export interface Stored extends Omit<MemberStored, 'loss'>, StartupRecord {
-  /**
-   * The name of the node's cluster. It is stored once the node has been a member long enough for
-   * all greens granted by any previous cluster to have expired.
-   */
-  readonly settled: { readonly group: string } | null;
-  readonly log: StoredLog;
-  /** The remaining durations of the timed operator overrides. */
-  readonly orders?: StoredCountdowns;
-  readonly carried?: Carried;
-  /** The overrides that the node followed while it could not write, until its log has them. */
-  readonly added?: StoredOrders;
-  readonly followed?: Followed;
-  /** True if another cluster of the district has retired this store. */
+  readonly settled: object | null;
+  readonly orders?: object;
+  readonly carried?: object;
+  readonly added?: object;
+  readonly followed?: object;
   readonly isRetired?: boolean;
-  /** True if the store started empty, and its node has not yet been released with a lamp driver. */
   readonly isUnused?: boolean;
-  /** Counts the changes of flash and dark orders at real lamps (`actors/district/io/store-version-keeper.ts`). */
   readonly version?: number;
 }
+
+export const LOSS_KEY = 'loss';
+const SUPPLIED_KEY = 'supplied';
+
+export const hasLog = ({ log }: { readonly log: StoredLog }): boolean =>
+  log.base !== null || log.entries.length > 0;
+
+export const toStartupPuts = ({ isSupplied, loss }: StartupRecord): Write['puts'] => [
+  ...(isSupplied ? [{ key: SUPPLIED_KEY, value: true }] : []),
+  ...(loss ? [{ key: LOSS_KEY, value: loss }] : []),
+];
 
 /** Assembles the state from a store's log and its other values, which `read` returns by key. */
 export const toStored = (read: (key: string) => unknown, log: StoredLog): Stored => {

@@ -11,7 +11,7 @@ import {
   type NonReducibleUnknown,
   setup,
 } from 'xstate';
-import type { BusEvent } from '../protocol/district/events/event.ts';
+import type { BusEvent } from '../protocol/cluster/event.ts';
 import type { MemberInput } from './member-input.ts';
 
 export type ChildMachines = Readonly<Record<string, AnyStateMachine>>;

@@ -4,6 +4,8 @@
  */
 import { type Clock, realClock } from '../actors/bus/clock.ts';
 import { emptyStoredState, type Store, volatileStore } from '../actors/io/storage.ts';
+import type { ClusterNode } from '../actors/node/cluster-node.ts';
+import type { Succession } from '../actors/node/incarnations.ts';
 import {
   type Incarnation,
   Incarnations,
@@ -12,8 +14,9 @@ import {
 } from '../actors/node/incarnations.ts';
 import type { ClusterAlarmKind } from '../protocol/cluster/alarm-rules.ts';
 import { newIncarnation, newStoreId } from './store/level-store.ts';
+import type { FindUnknown } from './store/newer-release.ts';
 import { isRetained, retainStore } from './store/retained-store.ts';
-import { isDirectoryStore, openLevelStore } from './store/store-opening.ts';
+import { isDirectoryStore, openStoreDirectory } from './store/store-opening.ts';
 import { canSucceed, succeedStore } from './store/store-repair.ts';
 
 /** Opens the store of the next incarnation. After a repair, that store is already open. */
@@ -28,6 +31,7 @@ export const createStoreOpener =
   (
     data: string | undefined,
     report: (message: string, alarm?: ClusterAlarmKind) => void,
+    findUnknown?: FindUnknown,
   ): OpenStore =>
   async (previous, repaired) => {
     const keepsStore = previous?.isRedescribed || previous?.group !== undefined;
@@ -36,7 +40,7 @@ export const createStoreOpener =
       // A substitute has not stored its incarnation number.
       const known =
         previous?.supersededBy ?? (previous?.store.isSubstitute && previous.store.incarnation);
-      const store = repaired ?? (await openLevelStore(data, report, known));
+      const store = repaired ?? (await openStoreDirectory(data, report, known, findUnknown));
       if (store.isVolatile) return retainStore(store);
       return previous ? succeedStore(previous.store, store, previous.selectAdditions) : store;
     }
@@ -46,8 +50,9 @@ export const createStoreOpener =
     return retainStore(volatileStore(identity, { ...emptyStoredState, group }));
   };
 
-export interface IncarnationOptions {
-  readonly create: NodeFactory;
+export interface IncarnationOptions<Node, Legacy> {
+  readonly create: NodeFactory<Node, Legacy>;
+  readonly succession?: Succession<Node, Legacy> | undefined;
   readonly open: OpenStore;
   /** False while something else than the store forbids a substitute's node to use the directory. */
   readonly mayRepair?: () => boolean;
@@ -57,14 +62,22 @@ export interface IncarnationOptions {
 }
 
 /** Starts the first incarnation. */
-export const runIncarnations = (
+export const runIncarnations = <Node extends ClusterNode, Legacy = never>(
   first: Store,
-  { create, open, mayRepair = () => true, clock = realClock, onError }: IncarnationOptions,
-): Incarnations => {
+  {
+    create,
+    succession,
+    open,
+    mayRepair = () => true,
+    clock = realClock,
+    onError,
+  }: IncarnationOptions<Node, Legacy>,
+): Incarnations<Node, Legacy> => {
   /** The store that the last repair has opened. */
   let repaired: Store | undefined;
-  const repair = async ({ node, store, captureOrders }: Incarnation) => {
-    const isAcceptable = (stored: Store['recovered']) => canSucceed(store, stored, captureOrders());
+  const repair = async ({ node, store, captureUnstored }: Incarnation<Node>) => {
+    const isAcceptable = (stored: Store['recovered']) =>
+      canSucceed(store, stored, captureUnstored());
     // A void attempt refuses nothing, because a refusal is reported.
     const accepts: typeof isAcceptable = (stored) =>
       !incarnations.isRepairing || isAcceptable(stored);
@@ -88,8 +101,9 @@ export const runIncarnations = (
       onError(error);
     }
   };
-  const incarnations: Incarnations = new Incarnations({
+  const incarnations: Incarnations<Node, Legacy> = new Incarnations({
     clock,
+    succession,
     repair,
     kill: ({ node }) => node.kill(),
     restart,

@@ -10,7 +10,7 @@
  */
 
 import { type AnyActorRef, type AnyStateMachine, type EventObject, fromCallback } from 'xstate';
-import type { BusEvent, Emitted, InboundMessage } from '../../protocol/district/events/event.ts';
+import type { BusEvent, Emitted, InboundMessage } from '../../protocol/cluster/event.ts';
 import type { Trace } from './causality.ts';
 import { withTimestamp } from './event-timestamp.ts';
 

@@ -8,7 +8,7 @@
  */
 
 import { messageId } from '../../protocol/cluster/codec.ts';
-import type { InboundMessage } from '../../protocol/district/events/event.ts';
+import type { InboundMessage } from '../../protocol/cluster/event.ts';
 
 type TracedEvent = { readonly type: string };
 

@@ -8,6 +8,9 @@ import type { Clock } from '../bus/clock.ts';
 /** Receives every event on a node's bus, with the name of the actor that emitted it. */
 export type BusListener = (event: Emitted & { at: number }, by?: string) => void;
 
+/** Publishes a local event on the bus. */
+export type Deliver = (event: Emitted) => void;
+
 export interface NodeBus {
   watch(listener: BusListener): void;
   /** Registers a function that releases a resource when the node is stopped or killed. */

@@ -12,7 +12,7 @@
 import { fromCallback } from 'xstate';
 import type { LogPosition } from '../../machines/cluster/consensus/log.ts';
 import type { Stored } from '../../machines/stored-state.ts';
-import type { BusEvent } from '../../protocol/district/events/event.ts';
+import type { BusEvent } from '../../protocol/cluster/event.ts';
 import type { Deliver } from '../bus/bus.ts';
 import type { Clock } from '../bus/clock.ts';
 
@@ -28,7 +28,7 @@ export interface Batch {
  * An open key-value store for a node's persistent state. Use `openLevelStore` for a store on disk,
  * or {@link volatileStore} for one in memory.
  */
-export interface Store {
+export interface Store<Recovered extends Stored = Stored> {
   /** The store's unique id, generated when the store is created. */
   readonly id: string;
   /**
@@ -36,7 +36,7 @@ export interface Store {
    */
   readonly incarnation: number;
   /** The state that was read from the store when it was opened. */
-  readonly recovered: Stored;
+  readonly recovered: Recovered;
   /** True if the store loses all data when the process exits. */
   readonly isVolatile?: true;
   /** True if the store is on a file system that a power cut may erase or roll back. */
@@ -76,8 +76,14 @@ export interface StoreOrigin {
   close(): Promise<void>;
 }
 
+/** Has no values, and so fits every user of the cluster. */
+type EmptyStored = Pick<Stored, 'group' | 'ballot' | 'contract' | 'vote'> & {
+  readonly settled: null;
+  readonly log: { readonly base: null; readonly first: number; readonly entries: never[] };
+};
+
 /** The recovered state of an empty store. */
-export const emptyStoredState: Stored = Object.freeze({
+export const emptyStoredState: EmptyStored = Object.freeze({
   group: null,
   ballot: null,
   settled: null,
@@ -97,10 +103,10 @@ export const emptyStoredState: Stored = Object.freeze({
  * @example
  * const store = volatileStore({ id: newStoreId(), incarnation: newIncarnation() });
  */
-export const volatileStore = (
+export const volatileStore = <Recovered extends Stored = EmptyStored>(
   identity: { id: string; incarnation: number },
-  recovered = emptyStoredState,
-): Store => {
+  recovered: Recovered | EmptyStored = emptyStoredState,
+): Store<Recovered | EmptyStored> => {
   let isClosed = false;
   const defer = (done: () => void) => {
     void Promise.resolve().then(() => {

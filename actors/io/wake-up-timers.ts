@@ -4,28 +4,34 @@
  * time at which the timer actually fired.
  */
 import { fromCallback } from 'xstate';
-import type { BusEvent } from '../../protocol/district/events/event.ts';
-import type { Deliver } from '../bus/bus.ts';
+import type { BusEvent, Fact } from '../../protocol/cluster/event.ts';
 import type { Clock } from '../bus/clock.ts';
-import type { HostTime } from '../district/time/host-time.ts';
+
+/** Answers further requests to the clock, such as a district's for the time of day. */
+export interface ClockReader {
+  readonly requests: readonly string[];
+  answer(request: { readonly type: string }): { readonly type: string };
+}
 
 /**
  * Creates the clock actor. A machine sets a timer with `clock.wake` and receives `clock.due` when
- * it fires. Setting a timer replaces any pending timer with the same id. A machine can also request
- * the time of day with `clock.ask`, and a reading of the host's clock with `clock.sampleRequested`.
+ * it fires. Setting a timer replaces any pending timer with the same id.
  */
-export const clockActor = (clock: Clock, hostTime: HostTime, deliver: Deliver) =>
+export const clockActor = (
+  clock: Clock,
+  deliver: (event: { readonly type: string }) => void,
+  reader?: ClockReader,
+) =>
   fromCallback<BusEvent>(({ receive }) => {
     const timers = new Map<string, unknown>();
     receive((event) => {
-      if (event.type === 'clock.ask') deliver(hostTime.tell());
-      if (event.type === 'clock.sampleRequested') deliver(hostTime.sample(event));
-      if (event.type !== 'clock.wake') return;
+      if (event.type !== 'clock.wake') return reader && deliver(reader.answer(event));
       const { id, atMs } = event;
       clock.clearTimeout(timers.get(id));
       const fire = () => {
         timers.delete(id);
-        deliver({ type: 'clock.due', id, atMs });
+        const due: Fact = { type: 'clock.due', id, atMs };
+        deliver(due);
       };
       timers.set(id, clock.setTimeout(fire, Math.max(0, atMs - clock.now())));
     });

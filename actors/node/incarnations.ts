@@ -2,67 +2,90 @@
  * Connects `machines/incarnations.ts` to the successive nodes of a process, on a real host and in a
  * simulation. The caller provides the disk: it repairs and opens the stores.
  */
+
 import { type Actor, createActor } from 'xstate';
-import type { AgreedDescription } from '../../machines/district/description/description-choice.ts';
 import {
   type IncarnationsEvent,
   incarnationsMachine,
   type RestartCause,
 } from '../../machines/incarnations.ts';
+import type { Stored } from '../../machines/stored-state.ts';
 import { assert } from '../../protocol/assert.ts';
 import type { Clock } from '../bus/clock.ts';
-import type { GreenwaveNode, NodeOptions } from '../district/node/node-types.ts';
-import { type SelectAdditions, watchUnstoredOrders } from '../district/node/unstored-orders.ts';
 import type { Store } from '../io/storage.ts';
+import type { ClusterNode, ClusterNodeOptions } from './cluster-node.ts';
+
+/**
+ * Returns the values, by their keys, that `stored` lacks of what a node had only in memory. Returns
+ * undefined if the node must not restart from that store.
+ */
+export type SelectAdditions = (stored: Stored) => Partial<Stored> | undefined;
 
 /** The state that is carried over when a node restarts as a new incarnation. */
 export interface PreviousIncarnation extends RestartCause {
   readonly store: Store;
-  /** Selects the overrides that the node followed, and that the next store may lack. */
   readonly selectAdditions?: SelectAdditions;
 }
 
-/** The options through which a node requests a restart, and what it inherits from the last one. */
-export type RestartOptions = Pick<NodeOptions, 'agreed'> &
-  Required<Pick<NodeOptions, 'yielded' | 'outlived' | 'outbids' | 'onConfigurationChanged'>>;
+/** The options through which a node requests a restart. */
+export type RestartOptions = Required<
+  Pick<ClusterNodeOptions, 'yielded' | 'outlived' | 'outbids' | 'onConfigurationChanged'>
+>;
 
 /** Creates the node for one incarnation. */
-export type NodeFactory = (store: Store, next: RestartOptions) => GreenwaveNode;
+export type NodeFactory<Node, Legacy = never> = (
+  store: Store,
+  restart: RestartOptions,
+  legacy: Legacy | undefined,
+) => Node;
 
-export interface Incarnation {
-  readonly node: GreenwaveNode;
-  readonly store: Store;
-  /** Captures the overrides that the node follows now. */
-  readonly captureOrders: () => SelectAdditions;
+/** What the user of the cluster carries from one incarnation to the next. */
+export interface Succession<Node, Legacy> {
+  /** Returns a function that captures what the node has not stored. It is called before the node stops. */
+  watchUnstored(node: Node, store: Store, now: () => number): () => SelectAdditions;
+  /** Captures what the next node inherits, which may depend on the store that it gets. */
+  captureLegacy(node: Node, previous: PreviousIncarnation): (store: Store) => Legacy | undefined;
 }
 
-export interface IncarnationHost {
+export interface Incarnation<Node> {
+  readonly node: Node;
+  readonly store: Store;
+  readonly captureUnstored: () => SelectAdditions;
+}
+
+export interface IncarnationHost<Node, Legacy> {
   readonly clock: Clock;
+  readonly succession?: Succession<Node, Legacy> | undefined;
   /** Tries the disk of a failed store, and then calls `endRepair`. */
-  repair(incarnation: Incarnation): void;
+  repair(incarnation: Incarnation<Node>): void;
   /** Ends an incarnation at once. */
-  kill(incarnation: Incarnation): void;
+  kill(incarnation: Incarnation<Node>): void;
   /** Opens the next store, and then calls `start` or `abortRestart`. */
   restart(previous: PreviousIncarnation): void;
 }
 
-export class Incarnations {
+export class Incarnations<Node extends ClusterNode, Legacy = never> {
+  readonly #succession: Succession<Node, Legacy> | undefined;
   readonly #actor: Actor<typeof incarnationsMachine>;
   readonly #clock: Clock;
   readonly #stopped: Promise<void>;
-  #current: Incarnation | undefined;
-  #ended: { previous: PreviousIncarnation; agreed: AgreedDescription | undefined } | undefined;
+  #current: Incarnation<Node> | undefined;
+  #ended:
+    | { previous: PreviousIncarnation; inherit: ((store: Store) => Legacy | undefined) | undefined }
+    | undefined;
 
-  constructor(host: IncarnationHost) {
+  constructor(host: IncarnationHost<Node, Legacy>) {
     const actor = createActor(incarnationsMachine, { clock: host.clock });
     this.#actor = actor;
     this.#clock = host.clock;
+    this.#succession = host.succession;
     this.#stopped = new Promise((resolve) => actor.subscribe({ complete: resolve }));
     actor.on('repair.due', () => host.repair(this.current));
     actor.on('kill.due', ({ cause, mayLackOrders }) => {
-      const { node, store, captureOrders } = this.current;
-      const orders = mayLackOrders && { selectAdditions: captureOrders() };
-      this.#ended = { previous: { store, ...cause, ...orders }, agreed: node.description?.agreed };
+      const { node, store, captureUnstored } = this.current;
+      const unstored = mayLackOrders && { selectAdditions: captureUnstored() };
+      const previous = { store, ...cause, ...unstored };
+      this.#ended = { previous, inherit: host.succession?.captureLegacy(node, previous) };
       host.kill(this.current);
     });
     actor.on('start.due', () => this.#ended && host.restart(this.#ended.previous));
@@ -73,7 +96,7 @@ export class Incarnations {
   }
 
   /** The latest incarnation. During a restart, it is the one that has ended. */
-  get current(): Incarnation {
+  get current(): Incarnation<Node> {
     assert(this.#current !== undefined, 'an incarnation has started');
     return this.#current;
   }
@@ -84,23 +107,23 @@ export class Incarnations {
   }
 
   /** Starts the first incarnation, or the one that the host has opened a store for. */
-  start(store: Store, create: NodeFactory): void {
+  start(store: Store, create: NodeFactory<Node, Legacy>): void {
     // The timers of a node that has ended may still fire.
     const send = (event: IncarnationsEvent) => this.#current?.node === node && this.#send(event);
     const restart = (cause: RestartCause, outbids?: number) =>
       void send({ type: 'restart.requested', cause, outbids });
     const reportFailure = () => send({ type: 'store.failed', at: this.#clock.now() });
     const { outbids } = this.#actor.getSnapshot().context;
-    const agreed = this.#inheritDescription(store);
-    const node: GreenwaveNode = create(store, {
+    const options: RestartOptions = {
       yielded: (group) => restart({ group }),
       outlived: (supersededBy, count = outbids + 1) => restart({ supersededBy }, count),
       onConfigurationChanged: () => restart({ isRedescribed: true }),
       outbids,
-      ...(agreed && { agreed }),
-    });
-    const captureOrders = watchUnstoredOrders(node, store, this.#clock.now);
-    this.#current = { node, store, captureOrders };
+    };
+    const node: Node = create(store, options, this.#ended?.inherit?.(store));
+    const captureUnstored =
+      this.#succession?.watchUnstored(node, store, this.#clock.now) ?? (() => () => ({}));
+    this.#current = { node, store, captureUnstored };
     let hasFailed = store.isSubstitute === true;
     node.watch(({ type }) => {
       if (type !== 'storage.stalled') return;
@@ -131,13 +154,5 @@ export class Incarnations {
 
   #send(event: IncarnationsEvent): void {
     if (this.#actor.getSnapshot().status === 'active') this.#actor.send(event);
-  }
-
-  #inheritDescription(store: Store): AgreedDescription | undefined {
-    if (!this.#ended?.agreed) return undefined;
-    const { previous, agreed } = this.#ended;
-    if (previous.isRepaired && store.id !== previous.store.id) return undefined;
-    // A log position has no meaning in another cluster.
-    return previous.group === undefined ? agreed : { ...agreed, index: 0, term: 0 };
   }
 }

@@ -3,9 +3,9 @@
  * they leave. From that, the others tell whether their cluster is dead (`machines/cluster/member-lifecycle/rejoin.ts`).
  */
 import { lastIndexOf, lastTermOf } from '../../machines/cluster/consensus/log.ts';
+import type { Replica } from '../../machines/cluster/consensus/replica-state.ts';
 import { votersOf } from '../../machines/cluster/consensus/replica-state.ts';
-import type { Replica } from '../../machines/district/state-machine.ts';
-import type { Message } from '../../protocol/district/events/messages.ts';
+import type { Message } from '../../protocol/cluster/messages.ts';
 import type { Store } from '../io/storage.ts';
 
 const describeEnd = ({ log, base }: Replica) => {

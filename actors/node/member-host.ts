@@ -5,9 +5,9 @@
  */
 import type { AnyActorRef } from 'xstate';
 import type { Clock } from '../bus/clock.ts';
-import type { GreenwaveNode, NodeOptions } from '../district/node/node-types.ts';
 import type { Store, StoreOrigin } from '../io/storage.ts';
 import type { PreviousIncarnation } from './incarnations.ts';
+import type { MemberNode, MemberOptions } from './member.ts';
 
 /** The clocks, the disk and the network of one member. */
 export interface MemberHost {
@@ -15,7 +15,7 @@ export interface MemberHost {
   readonly wall: () => number;
   readonly openStore: (previous?: PreviousIncarnation) => Promise<Store>;
   readonly openOrigin: () => StoreOrigin;
-  readonly createNode: (options: NodeOptions) => GreenwaveNode;
+  readonly createNode: (options: MemberOptions) => MemberNode;
 }
 
 /** The options of a member that a simulation reads. */

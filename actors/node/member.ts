@@ -1,18 +1,99 @@
-/** Creates a member of an application's cluster. It loads nothing of `machines/signals/`. */
+/** Creates a member of an application's cluster, which runs only the cluster's machines. */
+
+import type { SnapshotFrom } from 'xstate';
 import { clusterWatchers } from '../../machines/cluster/alarms/watchers.ts';
+import { memberStateMachine } from '../../machines/cluster/member/state-machine.ts';
 import { memberMachine, memberMachines } from '../../machines/member.ts';
-import type { GreenwaveNode, NodeOptions } from '../district/node/node-types.ts';
-import { assemble } from './assembly.ts';
-import type { NodeKind } from './node-kind.ts';
+import { clusterAlarms } from '../../protocol/cluster/alarm-rules.ts';
+import { decode, encode } from '../../protocol/cluster/codec.ts';
+import type { State } from '../../protocol/cluster/log-commands.ts';
+import { type Message, messages } from '../../protocol/cluster/messages.ts';
+import { REQUIRED_FEATURES } from '../../protocol/cluster/required-features.ts';
+import { AlarmTracker } from '../alarm-list/alarm-tracker.ts';
+import { RequestClient } from '../requests/request-client.ts';
+import { CLUSTER_SENDER_RULES } from '../wire/sender-rules.ts';
+import type { ReadingOf } from './assembly.ts';
+import {
+  connectWatchers,
+  createClusterInput,
+  DEFAULT_EXPECT_MS,
+  readUnderLease,
+  resolveOptions,
+} from './assembly.ts';
+import type { ClusterNode, ClusterNodeOptions } from './cluster-node.ts';
+import { createLogDescriber } from './log-description.ts';
+import { createLifecycle, reportFailures, watchForRestart } from './node-lifecycle.ts';
+import { Wiring } from './wiring.ts';
 
-const MEMBER: NodeKind = {
-  supervisor: memberMachine,
-  machines: memberMachines,
-  watchers: clusterWatchers,
-};
+type MemberMachines = typeof memberMachines;
 
-/** Like `createNode`, but without the machines that run signals. */
+export interface MemberOptions extends ClusterNodeOptions {
+  /**
+   * Set if the cluster holds an application's state. It then forms only once this many nodes with
+   * empty stores agree, and never merges with another cluster.
+   */
+  readonly founders?: number;
+}
+
+/** One incarnation of a member. */
+export interface MemberNode extends ClusterNode {
+  /** Returns the snapshot of one of the member's machines, or undefined if it is not running. */
+  getSnapshot<Name extends keyof MemberMachines>(
+    machine: Name,
+  ): SnapshotFrom<MemberMachines[Name]> | undefined;
+  /** Reads the committed state under the leader's lease. Any other member rejects the read. */
+  read(): Promise<ReadingOf<State>>;
+  /** Sends a message to one peer, at most once. */
+  send(message: Message, to: string): void;
+}
+
+/**
+ * Creates a member, which does not run until `start` is called.
+ *
+ * @param machines The machines to run. Simulations pass compiled copies.
+ * @throws A `ConfigError` if the id is invalid.
+ */
 export const createMember = (
-  options: NodeOptions,
-  machines: typeof memberMachines = memberMachines,
-): GreenwaveNode => assemble(options, MEMBER, { machines });
+  given: MemberOptions,
+  machines: MemberMachines = memberMachines,
+): MemberNode => {
+  const options = resolveOptions(given);
+  const { id, store, wall, founders } = options;
+  const input = {
+    ...createClusterInput(options, REQUIRED_FEATURES),
+    ...(founders === undefined
+      ? { expect: 0, expectForMs: DEFAULT_EXPECT_MS }
+      : { expect: founders, founders }),
+  };
+  const wiring: Wiring = new Wiring(options, {
+    supervisor: memberMachine,
+    input,
+    machines,
+    protocol: { messages, senders: CLUSTER_SENDER_RULES, decode, encode },
+    wireHooks: { complete: createLogDescriber(store, () => wiring.stateOf('replica')?.context) },
+  });
+  const lifecycle = createLifecycle(wiring, options);
+  reportFailures(wiring, options);
+  watchForRestart(wiring, options);
+  const tracker = new AlarmTracker({ node: id, wall, onChange: () => {} });
+  connectWatchers(wiring, options, {
+    watchers: clusterWatchers,
+    rules: clusterAlarms,
+    tracker,
+    stateMachine: memberStateMachine,
+    view: { expect: input.expect },
+  });
+  const requests = new RequestClient(wiring.sendTimeSensitive);
+  wiring.watch(requests.onEvent);
+  options.onSupervisorCreated?.(wiring.supervisor);
+  return {
+    id,
+    ...lifecycle,
+    alarms: tracker,
+    propose: (command) => requests.request({ type: 'replica.request', command }),
+    read: () => readUnderLease(requests, () => wiring.stateOf('replica')?.context),
+    getSnapshot: wiring.getSnapshot,
+    send: wiring.sendMessage,
+    watch: wiring.watch,
+  };
+};

@@ -1,15 +1,15 @@
 /** A node's lifecycle: start, graceful stop, kill, failure and restart requests. */
-import type { Emitted } from '../../protocol/district/events/event.ts';
-import type { GreenwaveNode } from '../district/node/node-types.ts';
-import type { NodeWiring, ResolvedNodeOptions } from './node-wiring.ts';
+import type { Emitted } from '../../protocol/cluster/event.ts';
+import type { ClusterNode, ClusterNodeOptions } from './cluster-node.ts';
+import type { Resolved, Wiring } from './wiring.ts';
 
 /** Timeout for a graceful stop. */
 const STOP_TIMEOUT_MS = 1500;
 
 export const createLifecycle = (
-  wiring: NodeWiring,
-  options: ResolvedNodeOptions,
-): Pick<GreenwaveNode, 'start' | 'stop' | 'kill'> => {
+  wiring: Wiring,
+  options: Resolved<ClusterNodeOptions>,
+): Pick<ClusterNode, 'start' | 'stop' | 'kill' | 'stepDown' | 'rejections'> => {
   const { clock, store } = options;
   const { supervisor } = wiring;
 
@@ -50,6 +50,8 @@ export const createLifecycle = (
         onLeft.push(finish);
         wiring.send({ type: 'node.stopping' });
       }),
+    stepDown: () => wiring.send({ type: 'node.resigning' }),
+    rejections: () => wiring.rejections(),
     kill: () => {
       releaseTimers();
       supervisor.stop();
@@ -59,26 +61,24 @@ export const createLifecycle = (
 };
 
 /** Logs a failure of the node and calls the `failed` callback. */
-export const reportFailures = (wiring: NodeWiring, options: ResolvedNodeOptions): void => {
+export const reportFailures = (wiring: Wiring, options: Resolved<ClusterNodeOptions>): void => {
   const report = (reason: string) => {
     wiring.logError(`fail-safe: ${reason}`);
     options.failed?.(reason);
   };
-  wiring.supervisor.on('node.failed', ({ reason }) => report(reason));
+  wiring.supervisor.on('node.failed', ({ reason }: { reason: string }) => report(reason));
   wiring.supervisor.subscribe({ error: (error) => report(String(error)) });
 };
 
 /**
- * Asks the caller to restart the node when it merges into another cluster (`yielded`), when a newer
- * incarnation has superseded it (`outlived`), or when its description changes
- * (`onConfigurationChanged`).
+ * Asks the caller to restart the node when it merges into another cluster (`yielded`), or when a newer
+ * incarnation has superseded it (`outlived`).
  */
-export const watchForRestart = (wiring: NodeWiring, options: ResolvedNodeOptions): void => {
+export const watchForRestart = (wiring: Wiring, options: Resolved<ClusterNodeOptions>): void => {
   // The restart callbacks stop the node, so defer them until the bus has delivered the current
   // event.
   const defer = (callback: () => void) => void options.clock.setTimeout(callback, 0);
   wiring.watch((event) => {
-    if (event.type === 'description.outdated') defer(() => options.onConfigurationChanged?.());
     if (event.type === 'merge.yielded') defer(() => options.yielded?.(event.group));
     if (event.type === 'membership.outlived')
       defer(() => options.outlived?.(event.by, event.outbids));

@@ -2,22 +2,24 @@
 
 import type { RosterView } from '../../machines/cluster/alarms/watcher.ts';
 import { tentativeState, votersOf } from '../../machines/cluster/consensus/replica-state.ts';
+import type { StateMachine } from '../../machines/cluster/state-machine.ts';
 import { valueAt } from '../../machines/collections/immutable-map.ts';
-import { districtStateMachine } from '../../machines/district/state-machine.ts';
-import type { GetSnapshot } from '../../machines/node.ts';
 import type { Voter } from '../../protocol/cluster/log-commands.ts';
-import { listOutdatedNodes } from '../../protocol/district/log/features.ts';
-import type { State } from '../../protocol/district/log/log-commands.ts';
+import { listOutdatedNodes } from '../../protocol/cluster/roster.ts';
 import type { QuorumStatus, VoterStatus } from '../../protocol/quorum-status.ts';
+import type { GetClusterSnapshot } from './cluster-node.ts';
 
 /** Returns undefined while the node belongs to no cluster. */
-export const readRosterView = (stateOf: GetSnapshot): RosterView<State> | undefined => {
+export const readRosterView = (
+  stateMachine: StateMachine,
+  stateOf: GetClusterSnapshot,
+): RosterView | undefined => {
   const replica = stateOf('replica')?.context;
   const membership = stateOf('membership')?.context;
   const voters = replica ? votersOf(replica).voters : [];
   if (!replica || !membership || voters.length === 0) return undefined;
   return {
-    state: tentativeState(districtStateMachine, replica),
+    state: tentativeState(stateMachine, replica),
     voters,
     liveStoreOf: (node) =>
       node === replica.id ? replica.store : valueAt(membership.view, node)?.store,
@@ -25,14 +27,17 @@ export const readRosterView = (stateOf: GetSnapshot): RosterView<State> | undefi
 };
 
 /** Returns `HOST:PORT` of a peer, or undefined if it is not in the membership view. */
-export const readPeerAddress = (stateOf: GetSnapshot, id: string): string | undefined => {
+export const readPeerAddress = (stateOf: GetClusterSnapshot, id: string): string | undefined => {
   const membership = stateOf('membership')?.context;
   const peer = membership && valueAt(membership.view, id);
   return peer && `${peer.host}:${peer.port}`;
 };
 
-export const readQuorumStatus = (stateOf: GetSnapshot): QuorumStatus | undefined => {
-  const view = readRosterView(stateOf);
+export const readQuorumStatus = (
+  stateMachine: StateMachine,
+  stateOf: GetClusterSnapshot,
+): QuorumStatus | undefined => {
+  const view = readRosterView(stateMachine, stateOf);
   if (!view) return undefined;
   const { state, voters, liveStoreOf } = view;
   const electorate = stateOf('electorate')?.context;

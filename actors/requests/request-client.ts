@@ -3,10 +3,11 @@
  * (`ticket`), because they may arrive late and out of order.
  */
 
-import type { Only } from '../../protocol/cluster/event.ts';
-import type { LeaseReadRequest } from '../../protocol/cluster/requests.ts';
-import type { Emitted, Fact } from '../../protocol/district/events/event.ts';
-import type { AppendRequest } from '../../protocol/district/events/requests.ts';
+import type { Emitted, Fact, Only } from '../../protocol/cluster/event.ts';
+import type { AppendRequest, LeaseReadRequest } from '../../protocol/cluster/requests.ts';
+
+/** How long a command is retried before its outcome counts as unknown. */
+export const COMMIT_TIMEOUT_MS = 20_000;
 
 /**
  * The response to a proposal. On success, `problems` is empty and `index` is the position of the

@@ -4,8 +4,10 @@
  * indices, and the sender's permissions. Rejected messages are counted and logged. Messages for
  * other clusters and districts are dropped silently.
  */
-import type { NodeInput } from '../../machines/node-input.ts';
-import { findKeyProblem, type Holder } from '../../protocol/cluster/key-records.ts';
+
+import type { Decoded, Sender } from '../../protocol/cluster/codec.ts';
+import type { InboundMessage, InboundMessageOf } from '../../protocol/cluster/event.ts';
+import type { Holder } from '../../protocol/cluster/key-records.ts';
 import {
   AUTHENTICATION_FAULT_TEXTS,
   type Authorship,
@@ -14,11 +16,7 @@ import {
   type MessageAuthenticator,
   UNEXPECTED_MAC_TEXT,
 } from '../../protocol/cluster/message-authentication.ts';
-import type { OperatorLimits } from '../../protocol/cluster/operator-limits.ts';
-import { type Decoded, hasOpenScope } from '../../protocol/district/events/codec.ts';
-import type { InboundMessage, InboundMessageOf } from '../../protocol/district/events/event.ts';
-import { isOperatorCommand } from '../../protocol/district/log/command-traits.ts';
-import type { Command } from '../../protocol/district/log/log-commands.ts';
+import type { AnyMessage, MessageTable } from '../../protocol/cluster/messages.ts';
 import { DATAGRAM_BYTES_MAX, FRAME_BYTES_MAX, type Origin } from '../../transport/transport.ts';
 import {
   CounterBound,
@@ -32,7 +30,7 @@ import { RateLimit, TokenBucket } from './rate-limit.ts';
 import type { RejectionLog } from './rejection-log.ts';
 import { isChallengeOrProof, messageAs, ReplayCheck } from './replay-check.ts';
 import { SeenMacs } from './seen-macs.ts';
-import { findSenderViolation } from './sender-rules.ts';
+import { findDenialReason, findSenderViolation, type SenderRules } from './sender-rules.ts';
 import { SignatureBudget } from './signature-budget.ts';
 
 /**
@@ -51,11 +49,27 @@ const DUPLICATE_ID_MESSAGES: ReadonlySet<string> = new Set([
 ]);
 
 /** A received message without its arrival time and counter. */
-export type ReceivedMessage = Omit<InboundMessage, 'at' | 'counter'>;
+export type ReceivedMessage = Omit<InboundMessage<AnyMessage>, 'at' | 'counter'>;
+
+/** The messages of the cluster and of its user, and who may send them. */
+export interface Protocol {
+  readonly messages: MessageTable;
+  readonly senders: SenderRules;
+  readonly decode: (bytes: Uint8Array) => Decoded<AnyMessage>;
+  encode(message: AnyMessage, sender: Sender): Uint8Array;
+}
+
+/** The part of the supervisor's input that identifies a node on the network. */
+export interface NodeIdentity {
+  readonly id: string;
+  readonly incarnation: number;
+  readonly store: string;
+  readonly district: string;
+}
 
 export interface AdmissionOptions {
-  readonly node: NodeInput;
-  readonly decode: (bytes: Uint8Array) => Decoded;
+  readonly node: NodeIdentity;
+  readonly protocol: Protocol;
   readonly rejections: RejectionLog;
   readonly now: () => number;
   /** Returns the district's Unix time, by which keys expire. */
@@ -158,7 +172,7 @@ export class Admission {
   admit(bytes: Uint8Array, origin: Origin): AdmittedMessage | undefined {
     const author = this.#authenticate(bytes, origin);
     if (author === undefined) return undefined;
-    const decoded = this.#options.decode(bytes);
+    const decoded = this.#options.protocol.decode(bytes);
     if ('refused' in decoded) {
       const detail = () => decoded.refused;
       this.#options.rejections.add({ why: decoded.fault, source: origin.host, detail });
@@ -225,9 +239,9 @@ export class Admission {
    * user's key by default, and share the default discovery address with districts and other users.
    */
   #isUnrelated(bytes: Uint8Array): boolean {
-    const { keyed, decode, node } = this.#options;
+    const { keyed, protocol, node } = this.#options;
     if (!keyed?.seal.isUserKey && !hasUserKeyId(bytes)) return false;
-    const decoded = decode(bytes);
+    const decoded = protocol.decode(bytes);
     if ('refused' in decoded) return true;
     return !('district' in decoded.message && decoded.message.district === node.district);
   }
@@ -262,7 +276,8 @@ export class Admission {
     if (from === this.#options.node.id && !this.#isDuplicateId(message)) return false;
     // Nodes of the same district exchange these message types even before they are in the same
     // cluster.
-    if (hasOpenScope(type)) return !('district' in message) || this.#isOurDistrict(message);
+    if (this.#options.protocol.messages[type]?.scope === 'open')
+      return !('district' in message) || this.#isOurDistrict(message);
     if (this.#group === '' || group !== this.#group) return false;
     const knownIncarnation = this.#incarnations.get(from);
     return knownIncarnation === undefined || knownIncarnation === incarnation;
@@ -294,7 +309,9 @@ export class Admission {
   #isRightSender(message: ReceivedMessage, { holder }: Authorship): boolean {
     const records = this.#options.keyed?.seal.records;
     if (!holder || !records) return true;
-    const problem = findSenderViolation(messageAs(message), holder, (id) => records.isBoard(id));
+    const problem = findSenderViolation(this.#options.protocol.senders, message, holder, (id) =>
+      records.isBoard(id),
+    );
     if (problem === undefined) return true;
     this.#options.rejections.add({
       why: 'wrong sender',
@@ -352,43 +369,14 @@ export class Admission {
    * Checks the sender's permissions. If operators have their own key, some commands require that
    * key.
    */
-  #isPermitted(message: ReceivedMessage, { by, limits, holder }: Authorship): boolean {
+  #isPermitted(message: ReceivedMessage, author: Authorship): boolean {
+    const { by, limits, holder } = author;
     const { keyed, rejections, wallMs = Date.now } = this.#options;
     if ((by === 'operator' && !limits) || !keyed) return true;
     if (!holder && !keyed.seal.hasOperators) return true;
-    const isCommand = message.type === 'replica.propose' || message.type === 'node.acknowledge';
-    const denialReason =
-      (isCommand && holder ? findKeyProblem(holder, wallMs()) : undefined) ??
-      findDenialReason(message, keyed.seal, limits, holder);
+    const denialReason = findDenialReason(this.#options.protocol.senders, message, author, wallMs);
     if (denialReason === undefined) return true;
     rejections.add({ why: 'no operator', source: message.from, detail: () => denialReason });
     return false;
   }
 }
-
-const RESTRICTED_KEYS_UNSUPPORTED = 'this node does not support restricted operator keys';
-
-/**
- * Checks whether a message signed with a node key or a restricted operator key is permitted.
- * Returns the reason for rejecting it, or undefined if it is permitted.
- */
-const findDenialReason = (
-  message: ReceivedMessage,
-  seal: MessageAuthenticator,
-  limits?: OperatorLimits,
-  holder?: Holder,
-): string | undefined => {
-  const checkLimits = (command?: Command) =>
-    limits && seal.objection ? seal.objection(limits, command) : RESTRICTED_KEYS_UNSUPPORTED;
-  if (message.type === 'node.acknowledge') {
-    return limits ? checkLimits() : `${message.type} requires the operator’s key`;
-  }
-  if (message.type !== 'replica.propose') return undefined;
-  const { command } = messageAs<'replica.propose'>(message);
-  if (!isOperatorCommand(command)) {
-    // A node ends a preemption without a permission, but a person or a gateway needs it.
-    const isDenied = holder && limits && !limits.commands.includes('preempt');
-    return isDenied ? `this key may not issue ${command.kind}` : undefined;
-  }
-  return limits ? checkLimits(command) : `${command.kind} requires the operator’s key`;
-};

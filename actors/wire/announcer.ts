@@ -7,11 +7,10 @@
  * The timer starts again when the announcement changes, and when a member names another leader. The
  * header's timestamp counts as a part of the announcement, because the members vote on their clocks.
  */
-import type { Only } from '../../protocol/cluster/event.ts';
+import type { InboundMessageOf, Only } from '../../protocol/cluster/event.ts';
+import type { Message } from '../../protocol/cluster/messages.ts';
 import type { Audience } from '../../protocol/cluster/requests.ts';
 import { CLOCK_TOLERANCE_MS } from '../../protocol/cluster/time-base.ts';
-import type { InboundMessageOf } from '../../protocol/district/events/event.ts';
-import type { Message } from '../../protocol/district/events/messages.ts';
 import { advanceTrickle, suppressTrickle, TRICKLE_START } from '../../protocol/trickle.ts';
 import { Pacer, type PacerOptions } from './pacer.ts';
 

@@ -8,7 +8,8 @@
  * the limit is computed from the stored term or index. A restart therefore loses no progress and
  * raises the limit by at most one increment.
  */
-import type { InboundMessage, InboundMessageOf } from '../../protocol/district/events/event.ts';
+import type { InboundMessage, InboundMessageOf } from '../../protocol/cluster/event.ts';
+import type { AnyMessage } from '../../protocol/cluster/messages.ts';
 
 /**
  * Maximum amount by which a received term may exceed the node's own term. The accepted range can
@@ -71,7 +72,7 @@ export class CounterBound {
   }
 }
 
-type ReceivedMessage = Omit<InboundMessage, 'at' | 'counter'>;
+type ReceivedMessage = Omit<InboundMessage<AnyMessage>, 'at' | 'counter'>;
 
 /** The message fields that refer to the log. */
 interface LogFields {

@@ -12,8 +12,8 @@
  */
 import type { Only } from '../../protocol/cluster/event.ts';
 import { CHALLENGED_MAX, NONCES_MAX } from '../../protocol/cluster/key-messages.ts';
+import type { Message } from '../../protocol/cluster/messages.ts';
 import type { Audience } from '../../protocol/cluster/requests.ts';
-import type { Message } from '../../protocol/district/events/messages.ts';
 import type { Clock } from '../bus/clock.ts';
 import { Pacer } from './pacer.ts';
 

@@ -4,7 +4,7 @@
  * it. The machines keep their fixed intervals, and their first retry after the acknowledgement or
  * the loss is sent. To them, a dropped retry is a lost message.
  */
-import type { Message } from '../../protocol/district/events/messages.ts';
+import type { Message } from '../../protocol/cluster/messages.ts';
 import type { Address, Port } from '../../transport/transport.ts';
 
 /** Maximum number of connections that are remembered. A full table is cleared. */
@@ -32,15 +32,11 @@ export const identifyRetry = (message: Message): string | undefined => {
       return message.command.kind === 'district.admit'
         ? JSON.stringify(message.command)
         : undefined;
-    case 'node.alarms':
-      return JSON.stringify({ ...message, wallMs: undefined, timeBase: undefined });
     case 'replica.nack':
-    case 'node.state':
     case 'keys.fetch':
     case 'keys.records':
     case 'membership.compare':
     case 'membership.view':
-    case 'merge.part':
       return JSON.stringify(message);
     default:
       return undefined;

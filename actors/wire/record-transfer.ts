@@ -3,9 +3,9 @@
  * the records that it has, and the other sends the rest.
  */
 
+import type { InboundMessageOf } from '../../protocol/cluster/event.ts';
 import { RECORD_CHARS_MAX, type RecordSet } from '../../protocol/cluster/key-records.ts';
-import type { InboundMessageOf } from '../../protocol/district/events/event.ts';
-import type { Message } from '../../protocol/district/events/messages.ts';
+import type { Message } from '../../protocol/cluster/messages.ts';
 import type { Address } from '../../transport/transport.ts';
 
 interface Sender {

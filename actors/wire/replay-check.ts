@@ -2,13 +2,14 @@
  * Detects replayed messages by the sender's message counter. With keys, every unknown sender must
  * also respond to a freshness challenge.
  */
-import type { Decoded } from '../../protocol/district/events/codec.ts';
-import type { InboundMessage, InboundMessageOf } from '../../protocol/district/events/event.ts';
+import type { Decoded } from '../../protocol/cluster/codec.ts';
+import type { InboundMessage, InboundMessageOf } from '../../protocol/cluster/event.ts';
+import type { AnyMessage } from '../../protocol/cluster/messages.ts';
 import type { Origin } from '../../transport/transport.ts';
 import type { FreshnessChallenge } from './freshness-challenge.ts';
 import { ReplayWindows } from './replay-window.ts';
 
-export type DecodedMessage = Extract<Decoded, { message: unknown }>;
+export type DecodedMessage = Extract<Decoded<AnyMessage>, { message: unknown }>;
 type ReceivedMessage = DecodedMessage['message'];
 
 type Freshness = 'new' | 'repeated' | 'unproven' | 'neither';

@@ -9,20 +9,14 @@
  * entries. The follower would then drop the datagram, request both messages again and fall behind.
  */
 import { fromCallback } from 'xstate';
-import type { NodeInput } from '../../machines/node-input.ts';
-import { encode } from '../../protocol/cluster/codec.ts';
+import type { BusEvent, FactOf, InboundMessage } from '../../protocol/cluster/event.ts';
 import type {
   Authorship,
   MessageAuthenticator,
 } from '../../protocol/cluster/message-authentication.ts';
+import type { AnyMessage, Message } from '../../protocol/cluster/messages.ts';
+import type { Send } from '../../protocol/cluster/requests.ts';
 import { ALL, type Audience } from '../../protocol/cluster/requests.ts';
-import { formatRetiredRejection } from '../../protocol/cluster/roster.ts';
-import type { decode } from '../../protocol/district/events/codec.ts';
-import type { BusEvent, FactOf, InboundMessage } from '../../protocol/district/events/event.ts';
-import type { Message } from '../../protocol/district/events/messages.ts';
-import type { Send } from '../../protocol/district/events/requests.ts';
-import { isOperatorCommand } from '../../protocol/district/log/command-traits.ts';
-import type { State } from '../../protocol/district/log/log-commands.ts';
 import {
   type Address,
   DATAGRAM_BYTES_MAX,
@@ -35,21 +29,17 @@ import {
 import type { Deliver } from '../bus/bus.ts';
 import type { Clock } from '../bus/clock.ts';
 import { withTimestamp } from '../bus/event-timestamp.ts';
-import type { MajorityClock } from '../district/time/majority-clock.ts';
 import { AddressBook } from './address-book.ts';
-import { Admission, type ReceivedMessage } from './admission.ts';
+import { Admission, type NodeIdentity, type Protocol, type ReceivedMessage } from './admission.ts';
 import { Announcer } from './announcer.ts';
-import { stampCommand } from './command-audit.ts';
-import { listUnverified, signCommand } from './command-signature.ts';
 import { FreshnessChallenge } from './freshness-challenge.ts';
 import { InFlight, identifyRetry } from './in-flight.ts';
 import { Introducer } from './introducer.ts';
 import { isHighPriority } from './message-priority.ts';
 import { buildRecipientFilter } from './recipients.ts';
 import { answerFetch, buildFetch } from './record-transfer.ts';
-import { RejectedPeers } from './rejected-peers.ts';
 import { RejectionLog, ReportLimit } from './rejection-log.ts';
-import { mayObserverSend } from './sender-rules.ts';
+import { isSentAsOperator, mayObserverSend } from './sender-rules.ts';
 
 /** The event types that the network actor handles. */
 export const wireEvents = [
@@ -80,16 +70,38 @@ const LOAD_TIMEOUT_MS = 200;
  */
 const LOAD_PEERS_MAX = 16;
 
+/** Where the user of the cluster takes part in sending and receiving. */
+export interface WireHooks {
+  /** Adds to an outgoing message what the machine that has built it does not know. */
+  complete?(message: AnyMessage): AnyMessage;
+  /** Like `identifyRetry` of `in-flight.ts`, for the user's own messages. */
+  identifyRetry?(message: AnyMessage): string | undefined;
+  /** Completes an admitted message in place. Returns true if it has responded instead of a machine. */
+  intercept?(
+    received: AnyMessage,
+    author: Authorship,
+    respond: (to: string, message: Message) => void,
+  ): boolean;
+  /** Receives the time of day of a peer, in Unix seconds, after its message has been delivered. */
+  recordTimestamp?(peer: string, timestamp: number, at: number): void;
+  /** Returns the Unix time by which keys expire. Defaults to that of the host. */
+  readWallMs?(): number;
+  /** Called with a message, or a host, whose key this node will not accept later either. */
+  onKeyRejected?(rejected: { readonly bytes: Uint8Array } | { readonly host: string }): void;
+}
+
+interface WireInput extends NodeIdentity {
+  readonly isObserver: boolean;
+  readonly founders?: number;
+}
+
 export interface WireOptions {
   readonly transport: Transport;
   readonly clock: Clock;
   /** Returns the Unix time in seconds for message headers. */
   readonly timestamp: () => number;
-  /** Receives the timestamps of other nodes, and provides the time for audit data. */
-  readonly majorityClock?: Pick<MajorityClock, 'record' | 'read'>;
-  /** Decodes received bytes into a message. */
-  readonly decode: typeof decode;
-  readonly encode?: typeof encode<Message> | undefined;
+  readonly protocol: Protocol;
+  readonly hooks?: WireHooks;
   /**
    * The message authenticator. If set, outgoing messages are authenticated, and incoming messages
    * that fail verification are rejected.
@@ -98,14 +110,6 @@ export interface WireOptions {
   readonly deliver: Deliver;
   /** Returns the index of the last entry in the node's log. */
   readonly getLastLogIndex: () => number;
-  /** Returns the state at the end of the node's log. */
-  readonly getState?: () => State | undefined;
-  /** Returns true if the node knows that it is retired, although its own log may not say so. */
-  readonly isRetired?: () => boolean;
-  /** Adds to a message what it says about the node's log. */
-  readonly describeLog?: (message: Message) => Message;
-  /** Returns true while the node's start-up status is `emptyStore`. */
-  readonly hasEmptyStore?: () => boolean;
   /** Called if the transport cannot be opened, which is fatal for the node. */
   readonly onFatalError: (message: string) => void;
   /** Called with non-fatal errors that an operator should see. */
@@ -115,7 +119,7 @@ export interface WireOptions {
 }
 
 export const wireActor = (options: WireOptions) =>
-  fromCallback<BusEvent, NodeInput>(({ input, receive }) => {
+  fromCallback<BusEvent, WireInput>(({ input, receive }) => {
     const wire = new Wire(input, options);
     receive((event) => {
       try {
@@ -140,11 +144,10 @@ interface EncodedMessage {
 }
 
 class Wire {
-  readonly #node: NodeInput;
+  readonly #node: WireInput;
   readonly #options: WireOptions;
   readonly #addresses = new AddressBook();
   readonly #admission: Admission;
-  readonly #rejectedPeers: RejectedPeers;
   readonly #challenge: FreshnessChallenge | undefined;
   readonly #introducer: Introducer | undefined;
   #unwatchRecords: (() => void) | undefined;
@@ -168,10 +171,10 @@ class Wire {
   readonly #revokedKeyReports = new ReportLimit();
   readonly #unprovenReports = new ReportLimit();
 
-  constructor(node: NodeInput, options: WireOptions) {
+  constructor(node: WireInput, options: WireOptions) {
     this.#node = node;
     this.#options = options;
-    const { clock, deliver, decode, seal } = options;
+    const { clock, deliver, protocol, hooks, seal } = options;
     const rejections = new RejectionLog({
       now: clock.now,
       report: (reason, peer, code) => deliver({ type: 'wire.refused', reason, code, peer }),
@@ -207,16 +210,15 @@ class Wire {
     const keyed = seal && this.#challenge && { seal, proof: this.#challenge };
     const onDuplicate = (message: ReceivedMessage, counter: number) =>
       this.#reportDuplicate(message, counter);
-    this.#rejectedPeers = new RejectedPeers(node, options);
     this.#admission = new Admission({
       node,
-      decode,
+      protocol,
       rejections,
       keyed,
       onDuplicate,
       onNewSender: () => this.#announcer.onNewSender(),
       onUnknownKey: () => this.#introducer?.introduce({ isAsking: true }),
-      onKeyRejected: (bytes) => this.#rejectedPeers.onMessage(bytes),
+      onKeyRejected: (bytes) => hooks?.onKeyRejected?.({ bytes }),
       onUnproven: ({ from: peer, phase, isRetired, group, leader, host, port }) => {
         if (phase !== 'member' || isRetired || !this.#unprovenReports.isDue(clock.now())) return;
         deliver({ type: 'wire.unproven', peer, group, host, port, ...(leader && { leader }) });
@@ -227,7 +229,7 @@ class Wire {
           deliver({ type: 'wire.revokedKeyUsed', name: holder.name, host });
       },
       now: clock.now,
-      wallMs: () => options.majorityClock?.read().wallMs ?? options.timestamp() * 1000,
+      wallMs: () => hooks?.readWallMs?.() ?? options.timestamp() * 1000,
       getLastLogIndex: options.getLastLogIndex,
     });
     options.transport
@@ -235,7 +237,7 @@ class Wire {
         heard: (bytes, origin) => this.#receive(bytes, origin),
         lost: (to, reason) => this.#reportLoss(to, reason),
         troubled: (message) => options.onError(message),
-        onKeyRejected: (host) => this.#rejectedPeers.onHost(host),
+        onKeyRejected: (host) => hooks?.onKeyRejected?.({ host }),
       })
       .then((port) => {
         this.#port = port;
@@ -344,9 +346,10 @@ class Wire {
   #transmit(request: Outgoing): void {
     const { to, message } = request;
     if (!this.#port || this.#isMuted) return;
-    if (this.#node.isObserver && !mayObserverSend(message)) return;
+    const { protocol, hooks } = this.#options;
+    if (this.#node.isObserver && !mayObserverSend(protocol.senders, message)) return;
     const address = typeof to === 'string' ? this.#addresses.get(to) : to;
-    const identity = identifyRetry(message);
+    const identity = identifyRetry(message) ?? hooks?.identifyRetry?.(message);
     if (to !== ALL && address && this.#inFlight?.has(address, identity)) return;
     const { id, incarnation } = this.#node;
     const timestamp = this.#options.timestamp();
@@ -357,7 +360,7 @@ class Wire {
     const sender = { id, group, incarnation, counter, timestamp };
     const bytes = this.#authenticate(
       message,
-      (this.#options.encode ?? encode)(this.#sign(this.#complete(message)), sender),
+      protocol.encode(hooks?.complete?.(message) ?? message, sender),
     );
     if (bytes.length > FRAME_BYTES_MAX) {
       this.#options.onError(`${message.type} is too large to send: ${bytes.length} bytes`);
@@ -408,52 +411,11 @@ class Wire {
     this.#options.deliver({ type: 'wire.said', message, to, counter, bytes });
   }
 
-  /** Adds what the machine that has built a message does not know. */
-  #complete(message: Message): Message {
-    const { isRetired, describeLog } = this.#options;
-    if (message.type === 'membership.announce' && isRetired?.())
-      return { ...message, isRetired: true };
-    return describeLog?.(message) ?? message;
-  }
-
-  /** Responds to an operator's command if the node is retired. Returns true if it has. */
-  #rejectIfRetired(received: InboundMessage): boolean {
-    if (received.type !== 'replica.propose' || !this.#options.isRetired?.()) return false;
-    const { from, ticket, command } = received;
-    if (!isOperatorCommand(command)) return false;
-    const problems = [formatRetiredRejection(this.#node.id)];
-    this.#send({
-      to: from,
-      message: { type: 'replica.answer', ticket, problems, transient: false },
-    });
-    return true;
-  }
-
-  #sign(message: Message): Message {
-    const { seal } = this.#options;
-    if (message.type !== 'replica.propose' || !seal?.isOperator || !seal.hasOperators)
-      return message;
-    return { ...message, command: signCommand(message.command, seal) };
-  }
-
-  /** Lists the commands of another cluster that fail verification, whatever the sender has listed. */
-  #verifyCommands(received: InboundMessage): void {
-    const { type } = received;
-    if (type !== 'merge.part' && type !== 'merge.refuse') return;
-    const { seal, getState } = this.#options;
-    const { records = [] } = received;
-    if (seal?.hasOperators) received.unverified = listUnverified(records, getState?.(), seal);
-    else delete received.unverified;
-  }
-
   #authenticate(message: Message, bytes: Uint8Array): Uint8Array {
-    const { seal } = this.#options;
+    const { seal, protocol } = this.#options;
     if (!seal) return bytes;
-    const isCommand =
-      message.type === 'node.acknowledge' ||
-      (message.type === 'replica.propose' &&
-        (isOperatorCommand(message.command) || 'by' in message.command));
-    return seal.seal(bytes, isCommand && seal.isOperator ? 'operator' : 'node');
+    const isCommand = seal.isOperator && isSentAsOperator(protocol.senders, message);
+    return seal.seal(bytes, isCommand ? 'operator' : 'node');
   }
 
   #receive(bytes: Uint8Array, origin: Origin): void {
@@ -463,19 +425,12 @@ class Wire {
     const admitted = this.#admission.admit(bytes, origin);
     if (!admitted) return;
     const { message, counter, timestamp, author } = admitted;
-    const { majorityClock, seal } = this.#options;
+    const { hooks, seal } = this.#options;
     // Copy the message, because in a simulation several nodes may share the same decoded object.
     const received = withTimestamp(message, at) as InboundMessage;
     received.counter = counter;
-    if (this.#rejectIfRetired(received)) return;
-    if (received.type === 'replica.propose' && majorityClock) {
-      received.command = stampCommand(received.command, {
-        author: seal?.hasOperators ? author : undefined,
-        atMs: majorityClock.read().wallMs,
-      });
-    }
-    if (received.type === 'merge.part' && majorityClock)
-      received.receivedAtMs = majorityClock.read().wallMs;
+    if (hooks?.intercept?.(received, author, (to, reply) => this.#send({ to, message: reply })))
+      return;
     const namesLeader =
       received.type === 'membership.announce' || received.type === 'detector.beat';
     if (namesLeader && received.group === this.#admission.group) this.#announcer.compare(received);
@@ -485,13 +440,12 @@ class Wire {
       received.phase === 'member'
     )
       this.#announcer.onResponse();
-    this.#verifyCommands(received);
     this.#exchangeRecords(received, author);
     this.#options.deliver(received);
     // The records may revoke their own sender, so the journal shows the message first.
     if (received.type === 'keys.records') seal?.records?.add(received.records);
     // Record the timestamp afterwards, because an announcement may add its sender to the members.
-    if (timestamp !== undefined) majorityClock?.record(message.from, timestamp, at);
+    if (timestamp !== undefined) hooks?.recordTimestamp?.(message.from, timestamp, at);
   }
 
   #reportDuplicate({ type, from, incarnation, bytes }: ReceivedMessage, counter: number): void {

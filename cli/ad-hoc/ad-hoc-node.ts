@@ -7,7 +7,7 @@ import {
   runAdHocNode,
 } from '../../runtime/district/ad-hoc/run-ad-hoc-node.ts';
 import { crashFolder, handleCrashes } from '../../runtime/district/crash-report.ts';
-import type { ExitReason } from '../../runtime/host/run-node-options.ts';
+import type { ExitReason } from '../../runtime/host/node-host.ts';
 import { closeLog, liveJsonPrinter } from '../../runtime/io/live-output.ts';
 import { onStopSignal } from '../../runtime/io/process-io.ts';
 import { formatJournalLine } from '../output/journal-text.ts';

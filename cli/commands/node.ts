@@ -2,8 +2,8 @@
 
 import { styleText } from 'node:util';
 import { Option } from 'commander';
+import type { Store } from '../../actors/district/io/store.ts';
 import type { GreenwaveNode } from '../../actors/district/node/node.ts';
-import type { Store } from '../../actors/io/storage.ts';
 import { eventLogFolder, recordNode } from '../../gateways/event-recorder/cabinet-recorders.ts';
 import type { LampsShowing } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
@@ -13,6 +13,7 @@ import type { District } from '../../protocol/district/resolved-district.ts';
 import { crashFolder, handleCrashes } from '../../runtime/district/crash-report.ts';
 import { readStartUpDistrict } from '../../runtime/district/files/start-up-district.ts';
 import { runNode } from '../../runtime/district/host/run-node.ts';
+import type { RunNodeOptions } from '../../runtime/district/host/run-node-options.ts';
 import { latchFolder } from '../../runtime/district/io/disk-latch.ts';
 import { lampsAt } from '../../runtime/district/lamp-driver/lamp-driver-client.ts';
 import { findOrStartLampDriver } from '../../runtime/district/lamp-driver/lamp-driver-process.ts';
@@ -23,7 +24,6 @@ import {
 import { type DataOptions, selectDataFolder } from '../../runtime/district/store/default-store.ts';
 import { openFaultChannel } from '../../runtime/fault-injection.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import type { RunNodeOptions } from '../../runtime/host/run-node-options.ts';
 import { requestStop } from '../../runtime/io/child-processes.ts';
 import {
   closeLog,

@@ -27,10 +27,10 @@ import {
 } from '../../runtime/district/files/district-writer.ts';
 import { selectIntersections } from '../../runtime/district/files/intersection-selection.ts';
 import { readStartUpDistrict } from '../../runtime/district/files/start-up-district.ts';
+import type { RunNodeOptions } from '../../runtime/district/host/run-node-options.ts';
 import { type DataOptions, selectDataFolder } from '../../runtime/district/store/default-store.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { writeOutputFiles } from '../../runtime/files/output-file.ts';
-import type { RunNodeOptions } from '../../runtime/host/run-node-options.ts';
 import { createLivePrinter, liveJsonPrinter, printError } from '../../runtime/io/live-output.ts';
 import { onStopSignal } from '../../runtime/io/process-io.ts';
 import { dataOption, noDataOption } from '../options/data-options.ts';

@@ -14,7 +14,7 @@ import type { NumberedIntersection } from '../../protocol/district/district.ts';
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { stripIntersectionLabels } from '../../protocol/district/numbers.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
-import type { RunNodeOptions } from '../../runtime/host/run-node-options.ts';
+import type { RunNodeOptions } from '../../runtime/district/host/run-node-options.ts';
 import { recordEvents } from '../event-recorder/event-recorder.ts';
 import type { Status } from './controller/status.ts';
 import type { Contact } from './first-contact.ts';

@@ -10,7 +10,7 @@ import { type TSchema, Type } from '../schema.ts';
 import { type SchemaCheck, schemaCheck } from '../schema-check.ts';
 import type { InboundMessage } from './event.ts';
 import { nameSchema } from './log-commands.ts';
-import { type Message, type MessageTable, messages } from './messages.ts';
+import { type AnyMessage, type Message, type MessageTable, messages } from './messages.ts';
 
 export const PROTOCOL_VERSION = 1;
 
@@ -95,10 +95,7 @@ const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 const encoder = new TextEncoder();
 
 /** Encodes a message as UTF-8 JSON, without a trailing newline. */
-export const encode = <M extends { readonly type: string }>(
-  message: M,
-  sender: Sender,
-): Uint8Array => {
+export const encode = <M extends AnyMessage>(message: M, sender: Sender): Uint8Array => {
   const { type, ...payload } = message;
   const { id: sender_id, timestamp, group, incarnation, counter } = sender;
   return encoder.encode(
@@ -106,7 +103,7 @@ export const encode = <M extends { readonly type: string }>(
   );
 };
 
-export type Decoded<M extends { type: string } = Message> =
+export type Decoded<M extends AnyMessage = Message> =
   | {
       readonly message: Omit<InboundMessage<M>, 'at'>;
       readonly counter: number;
@@ -184,7 +181,7 @@ const describeFirstError = (validator: SchemaCheck, value: unknown, sizeBytes: n
  * Returns a function that decodes and validates the messages of `table`. It returns the message or
  * the reason why it is invalid, and never throws.
  */
-export const createDecoder = <M extends { type: string }>(table: MessageTable) => {
+export const createDecoder = <M extends AnyMessage>(table: MessageTable) => {
   const validators = new Map<string, SchemaCheck>(
     Object.entries(table).map(([type, { payload }]) => [type, schemaCheck<TSchema>(payload)]),
   );
@@ -194,7 +191,7 @@ export const createDecoder = <M extends { type: string }>(table: MessageTable) =
 /** Decodes the cluster's messages, which are all that an application's members exchange. */
 export const decode = createDecoder<Message>(messages);
 
-const decodeWith = <M extends { type: string }>(
+const decodeWith = <M extends AnyMessage>(
   payloadValidators: ReadonlyMap<string, SchemaCheck>,
   bytes: Uint8Array,
 ): Decoded<M> => {

@@ -16,7 +16,6 @@
  * multicast.
  */
 
-import type { Command } from '../district/log/log-commands.ts';
 import type { Holder, RecordSet } from './key-records.ts';
 import type { OperatorLimits } from './operator-limits.ts';
 
@@ -137,12 +136,6 @@ export interface MessageAuthenticator {
   open(bytes: Uint8Array): AuthenticationResult;
   /** Generates an unpredictable nonce. */
   nonce(): string;
-  /**
-   * Returns the reason why a restricted operator key may not issue `command`. If `command` is
-   * omitted, the method checks the permission to acknowledge alarms. If an authenticator does not
-   * implement this method, all messages from restricted keys are rejected.
-   */
-  objection?(limits: OperatorLimits, command?: Command): string | undefined;
   /** Signs a text as an operator, for this district only. */
   signText?(text: string): string;
   /** The certificate that a verifier needs if the private key is a restricted one. */

@@ -25,6 +25,9 @@ export type MessageOf<Table extends Record<string, { readonly payload: TSchema }
   [K in keyof Table]: { type: K } & Static<Table[K]['payload']>;
 }[keyof Table];
 
+/** A message of the cluster or of its user. */
+export type AnyMessage = { readonly type: string };
+
 export type MessageType = keyof typeof messages;
 /** A message of the cluster, as a machine sends it. */
 export type Message = MessageOf<typeof messages>;

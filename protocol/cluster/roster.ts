@@ -4,6 +4,7 @@
  */
 
 import type { State, Voter } from './log-commands.ts';
+import { isOutdatedNode } from './required-features.ts';
 
 /**
  * The id of no node and no store. A member with this store is a placeholder, in which a state machine
@@ -42,3 +43,7 @@ export const findUnreadyMembers = ({ members, contract }: State): string[] =>
         !contract?.next?.ready.some((one) => one.node === node && one.store === store),
     )
     .map(({ node }) => node);
+
+/** Lists the members that lack a required feature. */
+export const listOutdatedNodes = ({ members }: State): string[] =>
+  members.filter((member) => !isVacant(member) && isOutdatedNode(member)).map(({ node }) => node);

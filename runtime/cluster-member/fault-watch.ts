@@ -3,9 +3,9 @@
  * alarms also end with each election, so they do not show a leader that is lost again and again.
  */
 import type { Clock } from '../../actors/bus/clock.ts';
-import type { GreenwaveNode } from '../../actors/district/node/node.ts';
+import type { MemberNode } from '../../actors/node/member.ts';
 import { valueAt } from '../../machines/collections/immutable-map.ts';
-import type { Emitted } from '../../protocol/district/events/event.ts';
+import type { Emitted } from '../../protocol/cluster/event.ts';
 import { DETECTION_MS, DURATION_MS, type Occurrences, recordFaults } from './fault-reports.ts';
 import { describeLeaderLoss, describeLeaderless, listAlarmFaults } from './member-faults.ts';
 
@@ -18,7 +18,7 @@ interface Leader {
 }
 
 /** Returns the incarnation with which this member, or a peer in its view, runs. */
-const findIncarnation = ({ getSnapshot }: GreenwaveNode, id: string): number | undefined => {
+const findIncarnation = ({ getSnapshot }: MemberNode, id: string): number | undefined => {
   const own = getSnapshot('membership')?.context;
   return own && (id === own.id ? own : valueAt(own.view, id))?.incarnation;
 };
@@ -39,7 +39,7 @@ export class FaultWatch {
   }
 
   /** Watches one incarnation. Returns a function that ends this. */
-  attach(node: GreenwaveNode): () => void {
+  attach(node: MemberNode): () => void {
     let timer: unknown;
     const arm = () => {
       timer = this.#clock.setTimeout(() => {
@@ -53,7 +53,7 @@ export class FaultWatch {
     return () => this.#clock.clearTimeout(timer);
   }
 
-  #record(node: GreenwaveNode, event: Emitted): void {
+  #record(node: MemberNode, event: Emitted): void {
     if (event.type === 'election.lost') this.#loseLeader();
     if (event.type === 'election.elected' && event.leader !== this.#leader?.id) {
       this.#loseLeader();
@@ -71,7 +71,7 @@ export class FaultWatch {
     this.#leader = undefined;
   }
 
-  #check(node: GreenwaveNode): void {
+  #check(node: MemberNode): void {
     const now = this.#clock.now();
     const faults = listAlarmFaults(node);
     if (!this.#leader && now - this.#leaderlessSinceAt >= DURATION_MS)

@@ -5,8 +5,8 @@
  * TCP orders the batches of one connection. One that a later connection has overtaken is dropped.
  */
 import type { Clock } from '../../actors/bus/clock.ts';
+import type { InboundMessageOf } from '../../protocol/cluster/event.ts';
 import { MEMBERS_MAX } from '../../protocol/cluster/log-commands.ts';
-import type { InboundMessageOf } from '../../protocol/district/events/event.ts';
 
 /** At most 200 batches a second go to one member, which accepts 500 messages of low priority. */
 const BATCH_INTERVAL_MS = 5;

@@ -2,19 +2,17 @@
  * Passes the events of a member's successive incarnations on to the application. An incarnation that
  * ends reports nothing more, so what it has begun is ended here: its leader and its peers.
  */
-import type { Emitted, Fact } from '../../protocol/district/events/event.ts';
-import { facts, UNJOURNALED_FACTS } from '../../protocol/district/events/local-events.ts';
+import type { Emitted, Fact } from '../../protocol/cluster/event.ts';
 
 interface Listeners {
   readonly id: string;
   readonly onEvent: ((event: Fact) => void) | undefined;
   readonly onError: (message: string) => void;
+  /** True for the types of the local events that the application receives. */
+  readonly isReported: (type: string) => boolean;
 }
 
-const isReported = (event: { readonly type: string }): event is Fact =>
-  Object.hasOwn(facts, event.type) && !UNJOURNALED_FACTS.has(event.type);
-
-export const createMemberEvents = ({ id, onEvent, onError }: Listeners) => {
+export const createMemberEvents = ({ id, onEvent, onError, isReported }: Listeners) => {
   const peers = new Set<string>();
   let elected: { readonly leader: string; readonly term: number } | undefined;
   const report = (event: Fact) => {
@@ -40,7 +38,7 @@ export const createMemberEvents = ({ id, onEvent, onError }: Listeners) => {
   return {
     loseLeader,
     forward: (event: Emitted) => {
-      if (isReported(event)) report(event);
+      if (isReported(event.type)) report(event as Fact);
       // A stopping leader accepts no more commands, and its successor may start at once.
       if (event.type === 'node.stopping' && elected?.leader === id) loseLeader();
     },

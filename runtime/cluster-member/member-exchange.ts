@@ -4,14 +4,14 @@
  */
 import type { AnyEventObject } from 'xstate';
 import type { Clock } from '../../actors/bus/clock.ts';
-import type { GreenwaveNode } from '../../actors/district/node/node.ts';
+import type { MemberNode } from '../../actors/node/member.ts';
 import type {
   ApplicationEvent,
   ClusterEvent,
   NotSentCode,
   RoleEvent,
 } from '../../protocol/cluster/application-events.ts';
-import type { BusEvent } from '../../protocol/district/events/event.ts';
+import type { BusEvent } from '../../protocol/cluster/event.ts';
 import { messageOf } from '../../protocol/error-message.ts';
 import { isRecord, parseValidJson } from '../../protocol/json.ts';
 import { checkEvent } from './json-value.ts';
@@ -52,7 +52,7 @@ export class MemberExchange {
   readonly #options: Options;
   readonly #mailbox: Mailbox;
   readonly #held: { readonly from: string; readonly events: readonly string[] }[] = [];
-  #node: GreenwaveNode | undefined;
+  #node: MemberNode | undefined;
   #leader: string | null = null;
   #members: readonly string[] = [];
   #isClosed = false;
@@ -66,7 +66,7 @@ export class MemberExchange {
   }
 
   /** Connects one incarnation of the member. */
-  attach(node: GreenwaveNode): void {
+  attach(node: MemberNode): void {
     this.#node = node;
     node.watch((event: BusEvent) => {
       if (event.type === 'node.events' && this.#mailbox.accept(event))

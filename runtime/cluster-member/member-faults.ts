@@ -2,14 +2,15 @@
  * Words the faults of the network and of the leadership for an application. The diagnosis is that of
  * the node's alarms. Only the advice that differs from a cabinet's is added here.
  */
-import type { GreenwaveNode } from '../../actors/district/node/node.ts';
+import type { MemberNode } from '../../actors/node/member.ts';
 import { readQuorumStatus } from '../../actors/node/roster-view.ts';
+import { memberStateMachine } from '../../machines/cluster/member/state-machine.ts';
 import type { Alarm, Explanation } from '../../protocol/alarms.ts';
 import type { ClusterAlarmKind } from '../../protocol/cluster/alarm-rules.ts';
 import { ORIGIN_FILE } from '../store/store-origin.ts';
 import type { Fault } from './fault-reports.ts';
 
-type Node = Pick<GreenwaveNode, 'id' | 'alarms' | 'getSnapshot'>;
+type Node = Pick<MemberNode, 'id' | 'alarms' | 'getSnapshot'>;
 
 const VOTER_ADVICE =
   'If the network works, start the missing voters with their ids, and with their data if they had ' +
@@ -46,7 +47,7 @@ const omitExplainedLinks = (alarms: readonly Alarm[]): readonly Alarm[] =>
 /** Returns how many members must found a replicated actor's cluster, if this one has none yet. */
 const countAwaitedFounders = (getSnapshot: Node['getSnapshot']): number | undefined => {
   const genesis = getSnapshot('genesis')?.context;
-  const isReplicated = getSnapshot('genesis')?.context.voterPolicy?.bothOfTwoVote;
+  const isReplicated = getSnapshot('migration')?.context.neverMerges;
   return isReplicated && genesis?.group === '' ? genesis.voterPolicy?.foundersMin : undefined;
 };
 
@@ -68,12 +69,12 @@ export const describeLeaderless = (
 ): Fault => {
   const find = (kind: ClusterAlarmKind) => alarms.standing().find(({ alarm }) => alarm === kind);
   const [leaderless, mergeBlocked] = [find('leaderless'), find('mergeBlocked')];
-  const voters = readQuorumStatus(getSnapshot)?.voters ?? [];
+  const voters = readQuorumStatus(memberStateMachine, getSnapshot)?.voters ?? [];
   const missing = voters.filter(({ isLive }) => !isLive);
   const lacksMajority = missing.length > 0 && 2 * missing.length >= voters.length;
   // A node raises the alarm only once it has a cluster.
   const reason = leaderless?.reason ?? 'check the network, then the other members';
-  const isReplicated = getSnapshot('genesis')?.context.voterPolicy?.bothOfTwoVote;
+  const isReplicated = getSnapshot('migration')?.context.neverMerges;
   const founders = countAwaitedFounders(getSnapshot);
   const sentences = [
     `${id} has had no leader for ${Math.floor((now - sinceAt) / 1000)} s: ${reason}`,

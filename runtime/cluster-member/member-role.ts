@@ -5,7 +5,7 @@
  */
 import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import type { RoleEvent } from '../../protocol/cluster/application-events.ts';
-import type { Fact } from '../../protocol/district/events/event.ts';
+import type { Fact } from '../../protocol/cluster/event.ts';
 
 interface Context {
   readonly id: string;

@@ -5,7 +5,10 @@
  */
 import type { AnyActorRef } from 'xstate';
 import type { Clock } from '../../actors/bus/clock.ts';
-import type { GreenwaveNode } from '../../actors/district/node/node.ts';
+import type { MemberNode } from '../../actors/node/member.ts';
+import { memberStateMachine } from '../../machines/cluster/member/state-machine.ts';
+import { VACANT } from '../../protocol/cluster/roster.ts';
+import type { RetirementRules } from '../departure/retirement-requests.ts';
 import { createRequestListener } from '../departure/retirement-requests.ts';
 import type { IncarnationIo } from '../host/node-host.ts';
 import type { FaultWatch } from './fault-watch.ts';
@@ -22,6 +25,16 @@ const CONFLICT_ADVICE =
 const LOSS_ADVICE =
   'Its store is kept. To give up those entries and continue with the state of the others, start ' +
   'this member with an empty directory';
+/** The leader only takes the vote of a dead member, which may return with its store. */
+const MEMBER_RETIREMENTS: RetirementRules = {
+  stateMachine: memberStateMachine,
+  retiresDeadVoters: false,
+  buildCommand: (_, nodes) => ({
+    kind: 'district.dismiss',
+    node: VACANT,
+    retire: { nodes, intersections: [] },
+  }),
+};
 const OWNER = 'rejoin';
 
 interface Options extends Pick<IncarnationIo, 'store' | 'restart'> {
@@ -36,11 +49,11 @@ interface Options extends Pick<IncarnationIo, 'store' | 'restart'> {
   readonly fail: (reason: string) => void;
 }
 
-export const applyMemberRules = (node: GreenwaveNode, options: Options): void => {
+export const applyMemberRules = (node: MemberNode, options: Options): void => {
   const { store, restart, supervisor, clock, faults, isLeaving, warn, fail } = options;
   const onEnded = (stop: () => void) => supervisor.subscribe({ complete: stop, error: stop });
   onEnded(faults.attach(node));
-  node.watch(createRequestListener(node, clock, { retiresDeadVoters: false }));
+  node.watch(createRequestListener(node, clock, MEMBER_RETIREMENTS));
   node.watch(createEvictionListener(node, clock));
   node.watch((event) => {
     if (event.type === 'enrolment.refused') fail(`${node.id} was refused: ${event.reason}`);

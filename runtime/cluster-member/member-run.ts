@@ -1,7 +1,8 @@
 /** Runs a member for as long as an actor does, which can neither wait for its start nor for its stop. */
 import { type Clock, realClock } from '../../actors/bus/clock.ts';
+import type { MemberNode } from '../../actors/node/member.ts';
 import { messageOf } from '../../protocol/error-message.ts';
-import type { RunningNode } from '../host/node-host.ts';
+import type { NodeHandle } from '../host/node-host.ts';
 
 /** The departures that are in progress in each process. A simulated one has its own clock. */
 const departuresByClock = new WeakMap<Clock, Map<string, Promise<void>>>();
@@ -13,7 +14,7 @@ const departuresByClock = new WeakMap<Clock, Map<string, Promise<void>>>();
  */
 export const runMember = (
   key: string,
-  start: () => Promise<RunningNode>,
+  start: () => Promise<NodeHandle<MemberNode>>,
   onFailed: (reason: string) => void,
   clock: Clock = realClock,
 ): (() => void) => {

@@ -1,7 +1,7 @@
 /** Connects the origin of a member's store (`runtime/store/store-origin.ts`) to one incarnation. */
 import type { AnyActorRef } from 'xstate';
-import type { GreenwaveNode } from '../../actors/district/node/node-types.ts';
 import type { Store, StoreOrigin } from '../../actors/io/storage.ts';
+import type { MemberNode } from '../../actors/node/member.ts';
 import { termAt } from '../../machines/cluster/consensus/log.ts';
 import { readReplica } from '../departure/cluster-view.ts';
 
@@ -18,7 +18,7 @@ interface Options {
 }
 
 /** Updates the origin until the incarnation ends, and then closes it. */
-export const keepOrigin = (node: GreenwaveNode, { store, origin, supervisor }: Options): void => {
+export const keepOrigin = (node: MemberNode, { store, origin, supervisor }: Options): void => {
   supervisor.subscribe({ complete: origin.close, error: origin.close });
   let recorded = 0;
   node.watch(({ type }) => {

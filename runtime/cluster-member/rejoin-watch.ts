@@ -1,21 +1,25 @@
 /** Connects `machines/cluster/member-lifecycle/rejoin.ts` to one incarnation of a member. */
 import { createActor } from 'xstate';
 import type { Clock } from '../../actors/bus/clock.ts';
-import type { GreenwaveNode } from '../../actors/district/node/node.ts';
+import type { MemberNode } from '../../actors/node/member.ts';
 import { readRosterView } from '../../actors/node/roster-view.ts';
 import { lastIndexOf, lastTermOf } from '../../machines/cluster/consensus/log.ts';
+import { memberStateMachine } from '../../machines/cluster/member/state-machine.ts';
 import {
   type OwnLog,
   type RejoinCause,
   type RejoinEvent,
   rejoinMachine,
 } from '../../machines/cluster/member-lifecycle/rejoin.ts';
+import type { BusEvent } from '../../protocol/cluster/event.ts';
 import { VOLATILE_STORE } from '../../protocol/cluster/roster.ts';
-import type { BusEvent } from '../../protocol/district/events/event.ts';
 import { isRemoved, readReplica } from '../departure/cluster-view.ts';
 
-const readOwnLog = (getSnapshot: GreenwaveNode['getSnapshot']): OwnLog | undefined => {
-  const [replica, roster] = [readReplica(getSnapshot), readRosterView(getSnapshot)];
+const readOwnLog = (getSnapshot: MemberNode['getSnapshot']): OwnLog | undefined => {
+  const [replica, roster] = [
+    readReplica(getSnapshot),
+    readRosterView(memberStateMachine, getSnapshot),
+  ];
   if (!replica || !roster) return undefined;
   const voters = roster.voters.map((voter) => {
     const member = roster.state.members.find(({ node }) => node === voter.node);
@@ -37,7 +41,7 @@ const isHandled = (event: BusEvent): event is BusEvent & RejoinEvent =>
 
 /** Calls `onDue` at most once for this incarnation. Returns a function that stops watching. */
 export const watchForRejoin = (
-  node: Pick<GreenwaveNode, 'watch' | 'getSnapshot'>,
+  node: Pick<MemberNode, 'watch' | 'getSnapshot'>,
   clock: Clock,
   onDue: (cause: RejoinCause) => void,
 ): (() => void) => {

@@ -9,10 +9,10 @@
 import type { Clock } from '../../actors/bus/clock.ts';
 import { readRosterView } from '../../actors/node/roster-view.ts';
 import { tentativeState } from '../../machines/cluster/consensus/replica-state.ts';
+import { memberStateMachine } from '../../machines/cluster/member/state-machine.ts';
 import { valueAt } from '../../machines/collections/immutable-map.ts';
-import { districtStateMachine } from '../../machines/district/state-machine.ts';
+import type { Emitted } from '../../protocol/cluster/event.ts';
 import { MEMBERS_MAX, type Voter } from '../../protocol/cluster/log-commands.ts';
-import type { Emitted } from '../../protocol/district/events/event.ts';
 import { readReplica } from '../departure/cluster-view.ts';
 import type { Proposer } from '../departure/retirement-requests.ts';
 
@@ -21,7 +21,8 @@ export const FREE_PLACES = 32;
 
 const listEvictions = ({ getSnapshot }: Proposer): string[] => {
   const replica = readReplica(getSnapshot);
-  const roster = replica?.leader === replica?.id ? readRosterView(getSnapshot) : undefined;
+  const roster =
+    replica?.leader === replica?.id ? readRosterView(memberStateMachine, getSnapshot) : undefined;
   const excess = (roster?.state.members.length ?? 0) + FREE_PLACES - MEMBERS_MAX;
   if (!roster || excess <= 0) return [];
   const peers = getSnapshot('electorate')?.context.peers ?? [];
@@ -44,7 +45,7 @@ export const createEvictionListener = (node: Proposer, clock: Pick<Clock, 'setTi
     const replica = readReplica(node.getSnapshot);
     if (
       !replica ||
-      tentativeState(districtStateMachine, replica).members.length + FREE_PLACES <= MEMBERS_MAX
+      tentativeState(memberStateMachine, replica).members.length + FREE_PLACES <= MEMBERS_MAX
     )
       return;
     isDue = true;

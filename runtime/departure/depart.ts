@@ -5,6 +5,7 @@ import {
   type Departure,
   departureMachine,
 } from '../../machines/cluster/member-lifecycle/departure.ts';
+import type { StateMachine } from '../../machines/cluster/state-machine.ts';
 import { readClusterView } from './cluster-view.ts';
 import { type Proposer, requestRetirement } from './retirement-requests.ts';
 
@@ -12,6 +13,7 @@ const POLL_INTERVAL_MS = 200;
 
 /** Retires the node that `current` returns, and calls `onDeparted` when it may stop. */
 export const depart = (
+  stateMachine: StateMachine,
   current: () => Proposer & { readonly id: string },
   clock: Clock,
   onDeparted: (how: Departure) => void,
@@ -22,7 +24,7 @@ export const depart = (
   const poll = () => {
     if (actor.getSnapshot().status !== 'active') return;
     const { id, getSnapshot } = current();
-    actor.send({ type: 'cluster.polled', id, view: readClusterView(getSnapshot) });
+    actor.send({ type: 'cluster.polled', id, view: readClusterView(stateMachine, getSnapshot) });
     clock.setTimeout(poll, POLL_INTERVAL_MS);
   };
   actor.start();

@@ -8,17 +8,17 @@
  */
 
 import type { Clock } from '../../actors/bus/clock.ts';
-import type { GreenwaveNode } from '../../actors/district/node/node.ts';
+import type { ClusterNode } from '../../actors/node/cluster-node.ts';
 import { readRosterView } from '../../actors/node/roster-view.ts';
 import type { RosterView } from '../../machines/cluster/alarms/watcher.ts';
-import type { Voter } from '../../protocol/cluster/log-commands.ts';
+import type { StateMachine } from '../../machines/cluster/state-machine.ts';
+import type { Emitted } from '../../protocol/cluster/event.ts';
+import type { Command, State, Voter } from '../../protocol/cluster/log-commands.ts';
+import { isKind } from '../../protocol/cluster/log-commands.ts';
 import { isRetired, isSameVoter, LEAVING } from '../../protocol/cluster/roster.ts';
-import type { Emitted } from '../../protocol/district/events/event.ts';
-import type { Command, State } from '../../protocol/district/log/log-commands.ts';
-import { buildRetireCommand } from '../../protocol/district/log/roster.ts';
 import { readReplica } from './cluster-view.ts';
 
-export interface Proposer extends Pick<GreenwaveNode, 'getSnapshot'> {
+export interface Proposer extends Pick<ClusterNode, 'getSnapshot'> {
   propose(command: Command): unknown;
 }
 
@@ -33,15 +33,17 @@ export const requestRetirement = (node: Proposer): void => {
   node.propose({ ...self, kind: 'district.admit', features });
 };
 
-interface Options {
-  /** False for an application's members, whose leader only takes the vote of a dead one. */
+export interface RetirementRules {
+  readonly stateMachine: StateMachine;
+  /** True if the dead voters go too when the others would have no majority. */
   readonly retiresDeadVoters: boolean;
+  buildCommand(state: State, nodes: string[]): Command;
 }
 
 const decideRetirement = (
-  { state, voters, liveStoreOf }: RosterView<State>,
+  { state, voters, liveStoreOf }: RosterView,
   leaver: Voter,
-  { retiresDeadVoters }: Options,
+  { retiresDeadVoters, buildCommand }: RetirementRules,
 ): Command | undefined => {
   const isLive = ({ node, store }: Voter) => liveStoreOf(node) === store;
   const stays = (one: Voter) => !isSameVoter(one, leaver) && !isRetired(state, one);
@@ -52,30 +54,23 @@ const decideRetirement = (
   const nodes = [leaver, ...(dead.length * 2 >= remaining.length ? dead : [])].map(
     ({ node }) => node,
   );
-  const intersections = state.members.flatMap(({ node, intersection }) =>
-    intersection && nodes.includes(node) ? intersection.id : [],
-  );
-  return buildRetireCommand(state, { nodes, intersections });
+  return buildCommand(state, nodes);
 };
 
 /** Returns a listener for the node's events, which grants requests while the node is the leader. */
 export const createRequestListener =
-  (
-    node: Proposer,
-    clock: Pick<Clock, 'setTimeout'>,
-    options: Options = { retiresDeadVoters: true },
-  ) =>
+  (node: Proposer, clock: Pick<Clock, 'setTimeout'>, rules: RetirementRules) =>
   (event: Emitted): void => {
     if (event.type !== 'replica.committed') return;
     const { command, term } = event;
-    if (command.kind !== 'district.admit' || !command.features?.includes(LEAVING)) return;
+    if (!isKind(command, 'district.admit') || !command.features?.includes(LEAVING)) return;
     // Deferred until the bus is idle, so that each decision sees the previous one in the log.
     clock.setTimeout(() => {
       const replica = readReplica(node.getSnapshot);
-      const roster = readRosterView(node.getSnapshot);
+      const roster = readRosterView(rules.stateMachine, node.getSnapshot);
       // A request of an earlier term may be replayed after its node has been started again.
       if (!roster || replica?.term !== term || replica.leader !== replica.id) return;
-      const retirement = decideRetirement(roster, command, options);
+      const retirement = decideRetirement(roster, command, rules);
       if (retirement) node.propose(retirement);
     }, 0);
   };

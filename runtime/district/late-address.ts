@@ -3,7 +3,7 @@
  * without a carrier, so this is how a cabinet boots while its switch is off. No socket is bound until
  * the address appears.
  */
-import type { Store } from '../../actors/io/storage.ts';
+import type { Store } from '../../actors/district/io/store.ts';
 import { recoverDescription } from '../../machines/district/description/description-choice.ts';
 import { intersectionOf, nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';

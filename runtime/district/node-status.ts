@@ -5,7 +5,7 @@
  */
 
 import type { GreenwaveNode } from '../../actors/district/node/node.ts';
-import { readQuorumStatus } from '../../actors/node/roster-view.ts';
+import { readQuorumStatus } from '../../actors/district/node/roster-view.ts';
 import { boundAt, type Estimate } from '../../machines/cluster/consensus/clock-estimate.ts';
 import type { Context as Timekeeper } from '../../machines/cluster/consensus/timekeeper.ts';
 import type { Context as Detector } from '../../machines/cluster/membership/detector.ts';

@@ -1,5 +1,5 @@
 /** The warnings of the network, for a node that has no journal in which they would appear. */
-import type { BusListener } from '../../actors/district/node/node-types.ts';
+import type { BusListener } from '../../actors/node/cluster-node.ts';
 import { AUTHENTICATION_FAULT_TEXTS } from '../../protocol/cluster/message-authentication.ts';
 import type { Transport } from '../../transport/transport.ts';
 

@@ -1,15 +1,16 @@
 /**
- * Assembles a node on a real host: its keys, its store, its sockets and its restarts. `runNode` adds
- * the lamps, the sensors and the local sockets of a cabinet, and `joinCluster` the events of an
- * application. Whatever both need belongs here.
+ * Runs a node on a real host: its keys, its store, its sockets and its restarts. `runNode` adds the lamps,
+ * the sensors and the local sockets of a cabinet, and `joinCluster` the events of an application.
+ * Whatever both need belongs here.
  */
 
 import { realClock } from '../../actors/bus/clock.ts';
-import type { GreenwaveNode, NodeOptions } from '../../actors/district/node/node.ts';
-import type { Store, StoreOrigin } from '../../actors/io/storage.ts';
-import type { NodeFactory, RestartOptions } from '../../actors/node/incarnations.ts';
+import type { Store } from '../../actors/io/storage.ts';
+import type { ClusterNode, ClusterNodeOptions } from '../../actors/node/cluster-node.ts';
+import type { NodeFactory, RestartOptions, Succession } from '../../actors/node/incarnations.ts';
 import type { TimerLag } from '../../platform/process-metrics.ts';
 import { createCause, HOST_CAUSE } from '../../protocol/alarms.ts';
+import type { AlarmRules, ClusterAlarmKind } from '../../protocol/cluster/alarm-rules.ts';
 import { messageOf } from '../../protocol/error-message.ts';
 import { validateUnicastAddress } from '../../transport/host-addresses.ts';
 import { udpTcp } from '../../transport/sockets/udp-tcp.ts';
@@ -27,6 +28,7 @@ import {
 import { loadUserKeys, type UserKeys } from '../keys/user-keys.ts';
 import { assertSeeds } from '../network-options.ts';
 import { type KnownPeers, openKnownPeers } from '../store/known-peers.ts';
+import type { FindUnknown } from '../store/newer-release.ts';
 import { findPinnedRecordsFault } from '../store/operator-key-pin.ts';
 import { StoreInUseError } from '../store/store-errors.ts';
 import { hasStore } from '../store/store-files.ts';
@@ -35,22 +37,55 @@ import { createNetworkWarnings } from './network-warnings.ts';
 import { adoptKeys, watchKeys } from './node-keys.ts';
 import { NodeReporter } from './node-reporter.ts';
 import { createNodeStores } from './node-stores.ts';
-import type { ExitReason, RunNodeOptions } from './run-node-options.ts';
 
-export type CreateNode = (options: NodeOptions) => GreenwaveNode;
-
-/** The parts of a host that a simulation replaces. */
-export interface HostSystem extends Pick<NodeOptions, 'clock' | 'wall'> {
-  readonly openStore?: OpenStore;
-  readonly openOrigin?: (directory: string, store: string) => StoreOrigin;
-  readonly createNode?: CreateNode;
+/** Describes why a node exited without being stopped. */
+export interface ExitReason {
+  /**
+   * The category of the exit:
+   * - `failed`: the node failed.
+   * - `duplicate`: another node is using the same id.
+   * - `refused`: the store, the network, a key or the lamp driver cannot be used.
+   */
+  readonly why: 'failed' | 'duplicate' | 'refused';
+  /** A human-readable explanation of why the node exited. */
+  readonly reason: string;
 }
 
-export interface HostOptions
+/** How a node reaches its peers. */
+export interface ConnectionOptions {
+  /**
+   * The IPv4 address of the network interface to use. Defaults to 127.0.0.1. A non-loopback address
+   * requires `keyFile` or `insecure`.
+   */
+  readonly interface?: string;
+  /**
+   * The multicast time to live: the number of routers that a packet may cross, plus one. Defaults
+   * to 1.
+   */
+  readonly ttl?: number;
+  /**
+   * Seed peers for a network without multicast, each an IPv4 address or a DNS name with an optional
+   * `:PORT`. One reachable seed is enough. Every node of the cluster then needs this option.
+   */
+  readonly peers?: readonly string[] | undefined;
+  /** The first TCP port to try. Defaults to `discovery.tcpPort`. */
+  readonly tcpPort?: number;
+}
+
+/** The parts of a host that a simulation replaces. */
+interface HostSystem extends Pick<ClusterNodeOptions, 'clock' | 'wall'> {
+  readonly openStore?: OpenStore;
+}
+
+export interface HostOptions<Kind extends string = ClusterAlarmKind>
   extends KeyOptions,
     HostSystem,
-    Pick<NodeOptions, 'id' | 'district' | 'isObserver'>,
-    Pick<RunNodeOptions, 'interface' | 'ttl' | 'peers' | 'tcpPort' | 'ended'> {
+    Pick<ClusterNodeOptions, 'id' | 'district' | 'isObserver'>,
+    ConnectionOptions {
+  readonly ended: (end: ExitReason) => void;
+  /** The rules of the alarms that the host may raise. */
+  readonly alarmRules: AlarmRules<Kind | ClusterAlarmKind>;
+  readonly findUnknown?: FindUnknown;
   /** The directory of the store, if the node has one. */
   readonly data?: string | undefined;
   readonly warn: (message: string) => void;
@@ -61,13 +96,13 @@ export interface HostOptions
 }
 
 /** What a node has before its first incarnation starts. */
-export interface Host {
-  readonly options: HostOptions;
+export interface Host<Kind extends string = ClusterAlarmKind> {
+  readonly options: HostOptions<Kind>;
   /** The address of the network interface. */
   readonly address: string;
   readonly keyring: Keyring | undefined;
   readonly userKeys: UserKeys | undefined;
-  readonly reporter: NodeReporter;
+  readonly reporter: NodeReporter<Kind | ClusterAlarmKind>;
   readonly stores: ReturnType<typeof createNodeStores>;
   readonly firstStore: Store;
   readonly knownPeers: KnownPeers | undefined;
@@ -81,26 +116,28 @@ export interface IncarnationIo {
 }
 
 /** The parts in which the kinds of node differ. */
-export interface NodeParts {
-  readonly create: CreateNode;
-  /** Returns the further options of an incarnation. It may wrap the transport. */
-  configure(io: IncarnationIo): Partial<NodeOptions> & Pick<NodeOptions, 'lamps'>;
+export interface NodeParts<Node, Legacy> {
+  /** Creates an incarnation from the host's options and its own. It may wrap the transport. */
+  create(options: ClusterNodeOptions, io: IncarnationIo, legacy: Legacy | undefined): Node;
   /** Called before an incarnation starts. */
-  onCreated(node: GreenwaveNode, io: IncarnationIo): void;
+  onCreated(node: Node, io: IncarnationIo): void;
+  readonly succession?: Succession<Node, Legacy>;
+  /** True if the node journals the warnings of its network. Otherwise the host reports them. */
+  readonly hasJournal?: boolean;
   /** Records how late the host's timers fire. */
   readonly lateness?: TimerLag;
 }
 
-/** A handle to a node from `runNode` or `joinCluster`. It stays valid across incarnations. */
-export interface RunningNode {
+/** A handle to a node. It stays valid across incarnations. */
+export interface NodeHandle<Node> {
   /**
    * Returns the running instance (incarnation) of the node. Do not cache the result: the node
    * restarts as a new incarnation when its cluster merges into another, or when peers have seen a
    * newer incarnation.
    */
-  readonly currentNode: GreenwaveNode;
+  readonly currentNode: Node;
   /**
-   * Stops the node gracefully: transfers leadership, leaves the district and brings the lamps to
+   * Stops the node gracefully: transfers leadership, leaves the cluster and brings any lamps to
    * red. Resolves when the node has stopped.
    */
   stop(): Promise<void>;
@@ -111,16 +148,18 @@ export interface RunningNode {
  *
  * @throws `OperatorError` if the interface, the seed peers, the store or the keys cannot be used.
  */
-export const openHost = async (options: HostOptions): Promise<Host> => {
+export const openHost = async <Kind extends string>(
+  options: HostOptions<Kind>,
+): Promise<Host<Kind>> => {
   const { district, interface: address = '127.0.0.1', peers, data, clock = realClock } = options;
   const fault = validateUnicastAddress(address);
   if (fault !== undefined) throw new OperatorError(`interface ${address}: ${fault}`);
   assertSeeds(peers);
-  const reporter = new NodeReporter(options.warn);
+  const reporter = new NodeReporter(options.warn, options.alarmRules);
   const keyring = loadKeyring(district.name, address, options, options.keyAdvice);
   if (keyring) adoptKeys(keyring, options, reporter);
   const userKeys = options.isPrivate && isTrial(options) ? loadUserKeys() : undefined;
-  const stores = createNodeStores({ data, keyring, clock, reporter, openStore: options.openStore });
+  const stores = createNodeStores({ ...options, data, keyring, clock, reporter });
   const firstStore = await stores.open();
   const knownPeers =
     data !== undefined && hasStore(data) && peers?.length
@@ -131,7 +170,10 @@ export const openHost = async (options: HostOptions): Promise<Host> => {
 };
 
 /** Runs the incarnations of a node until it is stopped. If this throws, the store is closed. */
-export const startNode = async (host: Host, parts: NodeParts): Promise<RunningNode> => {
+export const startNode = async <Kind extends string, Node extends ClusterNode, Legacy = never>(
+  host: Host<Kind>,
+  parts: NodeParts<Node, Legacy>,
+): Promise<NodeHandle<Node>> => {
   const { options, keyring, reporter, stores, firstStore } = host;
   const { id, data, clock = realClock, ended } = options;
   let unwatchKeys = () => {};
@@ -143,6 +185,7 @@ export const startNode = async (host: Host, parts: NodeParts): Promise<RunningNo
     unwatchKeys = watchKeys(keyring, options, reporter);
     const incarnations = runIncarnations(firstStore, {
       create: createNodeFactory(host, parts),
+      succession: parts.succession,
       open: stores.open,
       mayRepair: () => data !== undefined && !findPinnedRecordsFault(data),
       clock,
@@ -165,28 +208,30 @@ export const startNode = async (host: Host, parts: NodeParts): Promise<RunningNo
   }
 };
 
-const createNodeFactory = (host: Host, parts: NodeParts): NodeFactory => {
+const createNodeFactory = <Kind extends string, Node extends ClusterNode, Legacy>(
+  host: Host<Kind>,
+  parts: NodeParts<Node, Legacy>,
+): NodeFactory<Node, Legacy> => {
   const { options, keyring, userKeys, reporter, knownPeers } = host;
   const { id, district, data, clock = realClock, ended } = options;
   const warnings = createNetworkWarnings(reporter.report);
-  return (store, restart) => {
+  return (store, restart, legacy) => {
     const io = { store, transport: createTransport(host), restart };
-    const { transport = io.transport, ...own } = parts.configure(io);
-    const node = (options.createNode ?? parts.create)({
+    const shared: ClusterNodeOptions = {
       id,
       district,
       store,
       clock,
-      transport: own.journal ? transport : warnings.wrap(transport),
+      transport: parts.hasJournal ? io.transport : warnings.wrap(io.transport),
       seal: keyring ?? userKeys?.seal,
       isObserver: options.isObserver === true,
       suspension: (onSuspended) =>
         watchSuspension(realClock, hostUptimeMs, onSuspended, parts.lateness),
       failed: (reason) => ended({ why: 'failed', reason: `${id} failed: ${reason}` }),
       ...restart,
-      ...own,
-    });
-    if (!own.journal) node.watch(warnings.record);
+    };
+    const node = parts.create(shared, io, legacy);
+    if (!parts.hasJournal) node.watch(warnings.record);
     parts.onCreated(node, io);
     node.watch((event) => {
       knownPeers?.record(event);
@@ -201,7 +246,13 @@ const createNodeFactory = (host: Host, parts: NodeParts): NodeFactory => {
   };
 };
 
-const createTransport = ({ options, address, keyring, userKeys, knownPeers }: Host): Transport =>
+const createTransport = <Kind extends string>({
+  options,
+  address,
+  keyring,
+  userKeys,
+  knownPeers,
+}: Host<Kind>): Transport =>
   udpTcp({
     discovery: options.district.discovery,
     keys: keyring ?? userKeys?.links,

@@ -2,6 +2,7 @@
 import type { Clock } from '../../actors/bus/clock.ts';
 import { createStoreOpener, type OpenStore } from '../incarnations.ts';
 import type { Keyring } from '../keys/authentication/keyring.ts';
+import type { FindUnknown } from '../store/newer-release.ts';
 import { pinKeyRecords, pinOperatorKey } from '../store/operator-key-pin.ts';
 import { hasStore } from '../store/store-files.ts';
 import { checkStoreLocation } from '../store/store-location.ts';
@@ -14,12 +15,13 @@ interface Options {
   readonly clock: Clock;
   readonly reporter: NodeReporter;
   readonly openStore?: OpenStore | undefined;
+  readonly findUnknown?: FindUnknown;
 }
 
 export const createNodeStores = (options: Options) => {
   const { data, keyring, clock, reporter } = options;
   const { report } = reporter;
-  const openStore = options.openStore ?? createStoreOpener(data, report);
+  const openStore = options.openStore ?? createStoreOpener(data, report, options.findUnknown);
   let unpinRecords: (() => void) | undefined;
   const open: OpenStore = async (previous, repaired) => {
     const store = await openStore(previous, repaired);

@@ -1,16 +1,18 @@
 /** Runs the member of a replicated actor, and reduces its node to what the replication needs. */
+
 import { createActor } from 'xstate';
-import type { GreenwaveNode } from '../../actors/district/node/node.ts';
+import type { MemberNode } from '../../actors/node/member.ts';
+import type { MemberHost } from '../../actors/node/member-host.ts';
 import { termAt } from '../../machines/cluster/consensus/log.ts';
+import type { BusEvent } from '../../protocol/cluster/event.ts';
+import type { Command } from '../../protocol/cluster/log-commands.ts';
+import type { MemberState } from '../../protocol/cluster/member-commands.ts';
 import type { ActorState, Batch } from '../../protocol/cluster/replicated-actor.ts';
-import type { BusEvent } from '../../protocol/district/events/event.ts';
-import type { Command } from '../../protocol/district/log/log-commands.ts';
 import type { ClusterMemberInput } from '../cluster-member/cluster-member.ts';
 import { startMember } from '../cluster-member/join-cluster.ts';
 import { memberRoleMachine } from '../cluster-member/member-role.ts';
 import { runMember } from '../cluster-member/member-run.ts';
 import { readReplica } from '../departure/cluster-view.ts';
-import type { HostSystem } from '../host/node-host.ts';
 import type { FencingToken } from './fencing-token.ts';
 import { watchVote } from './vote-watch.ts';
 
@@ -31,7 +33,7 @@ interface Listeners {
   readonly onFailed: (reason: string) => void;
 }
 
-export interface Connection extends Pick<GreenwaveNode, 'send'> {
+export interface Connection extends Pick<MemberNode, 'send'> {
   propose(command: Command, onRefused: () => void): void;
   close(): void;
 }
@@ -39,14 +41,14 @@ export interface Connection extends Pick<GreenwaveNode, 'send'> {
 export const connect = (
   options: MemberOptions,
   listeners: Listeners,
-  system: HostSystem,
+  system: Partial<MemberHost>,
 ): Connection => {
   const { cluster, id, expect, inspect } = options;
   const role = createActor(memberRoleMachine, { input: { id }, ...(inspect && { inspect }) });
   role.on('cluster.leading', ({ cluster, term }) => listeners.onLeading({ cluster, term }));
   role.on('cluster.following', ({ leader }) => listeners.onFollowing(leader));
   role.start();
-  let node: GreenwaveNode | undefined;
+  let node: MemberNode | undefined;
   let isClosed = false;
   /** The first commit index that the latest leader has sent. It covers all that preceded this run. */
   let first = { term: 0, commit: 0 };
@@ -58,12 +60,13 @@ export const connect = (
     if (isFromLeader && event.term > first.term) first = { term: event.term, commit: event.commit };
     if (event.type !== 'replica.committed' && event.type !== 'replica.restored') return;
     const replica = node && readReplica(node.getSnapshot);
-    if (!replica?.state.actor || replica.leader === null) return;
+    const { actor }: Partial<MemberState> = replica?.state ?? {};
+    if (!replica || !actor || replica.leader === null) return;
     // Until both hold, the state may be older than one that this member showed before its restart.
     if (termAt(replica.log, replica.commit) === replica.term && replica.commit >= first.commit)
-      listeners.onCommitted(replica.state.actor, replica.term);
+      listeners.onCommitted(actor, replica.term);
   };
-  const onCreated = (created: GreenwaveNode) => {
+  const onCreated = (created: MemberNode) => {
     node = created;
     created.watch(watch);
     watchVote(created, listeners.onVoteChanged);

@@ -14,7 +14,7 @@ import type {
 } from 'xstate';
 import { type Clock, realClock } from '../../actors/bus/clock.ts';
 import { placeMember } from '../../actors/node/member-host.ts';
-import { COMMIT_TIMEOUT_MS } from '../../actors/requests/command-submitter.ts';
+import { COMMIT_TIMEOUT_MS } from '../../actors/requests/request-client.ts';
 import { ConfigError, type Problem } from '../../protocol/assert.ts';
 import { MachineSteps } from './machine-steps.ts';
 import type { MemberOptions } from './member-connection.ts';

@@ -12,10 +12,10 @@ import {
   createActor,
 } from 'xstate';
 import type { Clock } from '../../actors/bus/clock.ts';
+import type { MemberHost } from '../../actors/node/member-host.ts';
 import { primaryMachine } from '../../machines/cluster/replicated-actor/primary.ts';
 import { senderMachine } from '../../machines/cluster/replicated-actor/sender.ts';
 import type { ActorState } from '../../protocol/cluster/replicated-actor.ts';
-import type { HostSystem } from '../host/node-host.ts';
 import { ChildEvents } from './child-events.ts';
 import type { FencingToken } from './fencing-token.ts';
 import { MachineRunner } from './machine-runner.ts';
@@ -52,7 +52,7 @@ export interface ReplicationOptions {
   readonly steps: MachineSteps;
   readonly scope: AnyActorScope;
   readonly member: MemberOptions;
-  readonly system: HostSystem;
+  readonly system: Partial<MemberHost>;
   readonly clock: Clock;
   readonly wall: () => number;
   readonly onUpdate: (update: Update) => void;

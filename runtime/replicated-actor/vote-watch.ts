@@ -5,14 +5,14 @@
  * stop between those two changes would end the majority for good. The number of voters is even for
  * that long, so the member waits until a committed set is odd. Two voters cannot be replaced.
  */
-import type { GreenwaveNode } from '../../actors/district/node/node.ts';
+import type { MemberNode } from '../../actors/node/member.ts';
 import { termAt } from '../../machines/cluster/consensus/log.ts';
 import { isVoter } from '../../machines/cluster/consensus/quorum.ts';
 import { votersOf } from '../../machines/cluster/consensus/replica-state.ts';
-import type { BusEvent } from '../../protocol/district/events/event.ts';
+import type { BusEvent } from '../../protocol/cluster/event.ts';
 import { readReplica } from '../departure/cluster-view.ts';
 
-type Node = Pick<GreenwaveNode, 'watch' | 'getSnapshot'>;
+type Node = Pick<MemberNode, 'watch' | 'getSnapshot'>;
 
 /** The events that can change the result. */
 const CAUSES = new Set<BusEvent['type']>([

@@ -8,7 +8,7 @@ import { readFile } from 'node:fs/promises';
 import { isIPv4 } from 'node:net';
 import { join } from 'node:path';
 import { replaceFile } from '../../platform/durable-file.ts';
-import type { BusEvent } from '../../protocol/district/events/event.ts';
+import type { BusEvent } from '../../protocol/cluster/event.ts';
 import { parseSeed, SEEDS_MAX } from '../../transport/seed-peers/seed-peers.ts';
 import { formatWriteError } from '../files/system-errors.ts';
 

@@ -6,8 +6,6 @@
  * recognise, must raise `format` in the store's `meta` record.
  */
 import type { Stored } from '../../machines/stored-state.ts';
-import { commandTable } from '../../protocol/district/log/log-commands.ts';
-import { ORDER_KINDS } from '../../protocol/district/log/operator-orders.ts';
 import { OperatorError } from '../files/operator-error.ts';
 
 /** The newest format that this release can read. A store without a number has format 1. */
@@ -31,15 +29,5 @@ export const assertKnownFormat = (directory: string, meta: unknown): void => {
   if (format > STORE_FORMAT) throw new NewerStoreError(directory, `format ${format}`);
 };
 
-/** Throws a `NewerStoreError` if the log or its snapshot has an unknown command or override. */
-export const assertKnownLog = (directory: string, { base, entries }: Stored['log']): void => {
-  const commands = entries.map(({ command }) => command);
-  const unknown = commands.find(({ kind }) => !Object.hasOwn(commandTable, kind));
-  if (unknown) throw new NewerStoreError(directory, `unknown command ${unknown.kind}`);
-  const orders = [
-    ...(base?.state.orders ?? []),
-    ...commands.filter((command) => command.kind === 'order.give'),
-  ];
-  const unknownOrder = orders.find(({ order }) => !ORDER_KINDS.includes(order));
-  if (unknownOrder) throw new NewerStoreError(directory, `unknown override ${unknownOrder.order}`);
-};
+/** Names something in a log or its snapshot that this release cannot apply, such as `unknown command x`. */
+export type FindUnknown = (log: Stored['log']) => string | undefined;

@@ -6,8 +6,8 @@
 import { type Batch, type Store, volatileStore } from '../../actors/io/storage.ts';
 import { LOG_END, logKey } from '../../machines/cluster/consensus/log.ts';
 import { type Stored, toStored } from '../../machines/stored-state.ts';
-import type { Entry } from '../../protocol/district/log/log-commands.ts';
-import type { StoredLog } from '../../protocol/district/log/stored-log.ts';
+import type { Entry } from '../../protocol/cluster/log-commands.ts';
+import type { StoredLog } from '../../protocol/cluster/stored-log.ts';
 import { newIncarnation, newStoreId } from './level-store.ts';
 
 export interface RetainedStore extends Store {

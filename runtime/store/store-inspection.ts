@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { BACKUP_DRAFT, isStoreFile } from './corrupt-store.ts';
 import { nameKeptFolder } from './kept-files.ts';
 import { CONFIRMED_FILE, type Confirmed, parseConfirmed } from './last-confirmed.ts';
-import { assertKnownLog } from './newer-release.ts';
+import { type FindUnknown, NewerStoreError } from './newer-release.ts';
 import { assertComplete, parseRecords, type StoreContents } from './store-contents.ts';
 import { type Files, readRecords } from './store-copy.ts';
 import { CorruptError } from './store-errors.ts';
@@ -45,7 +45,10 @@ export const mayHoldStore = async (directory: string): Promise<boolean> =>
  *
  * @throws `StoreInUseError`, `NewerStoreError`, or an error that proves nothing about the store.
  */
-export const inspectStore = async (lock: StoreLock): Promise<Inspection> => {
+export const inspectStore = async (
+  lock: StoreLock,
+  findUnknown?: FindUnknown,
+): Promise<Inspection> => {
   await lock.acquire();
   const { directory } = lock;
   const names = await readdir(directory);
@@ -64,7 +67,8 @@ export const inspectStore = async (lock: StoreLock): Promise<Inspection> => {
     if (!exists && (hasConfirmed || [...files.keys()].some(holdsData)))
       throw new CorruptError('the file CURRENT is missing');
     const contents = parseRecords(directory, exists ? await readRecords(lock, files) : []);
-    assertKnownLog(directory, contents.recovered.log);
+    const unknown = findUnknown?.(contents.recovered.log);
+    if (unknown !== undefined) throw new NewerStoreError(directory, unknown);
     assertComplete(contents, confirmed);
     const isLost = !contents.meta && names.includes(STORE_MARK);
     const recovered = { ...contents.recovered, ...(isLost && { loss: 'damagedStore' as const }) };

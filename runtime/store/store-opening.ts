@@ -14,13 +14,14 @@
  */
 import { statfs } from 'node:fs/promises';
 import { emptyStoredState, type Store, volatileStore } from '../../actors/io/storage.ts';
-import { hasLog, type StoredLoss } from '../../machines/district/description/startup-status.ts';
 import type { Stored } from '../../machines/stored-state.ts';
+import { hasLog, type StoredLoss } from '../../machines/stored-state.ts';
 import { isPrivateFolder, makePrivateFolder } from '../../platform/private-folder.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { moveCorruptStore } from './corrupt-store.ts';
 import { loadLevel } from './level-module.ts';
 import { newIncarnation, newStoreId, openStore, type StoreReporter } from './level-store.ts';
+import type { FindUnknown } from './newer-release.ts';
 import { CorruptError, describeStoreError } from './store-errors.ts';
 import { isAbsent } from './store-files.ts';
 import { type Inspection, inspectStore, mayHoldStore } from './store-inspection.ts';
@@ -49,6 +50,7 @@ const DAMAGED: Stored = { ...emptyStoredState, loss: 'damagedStore' };
 interface Directory {
   readonly lock: StoreLock;
   readonly report: StoreReporter;
+  readonly findUnknown: FindUnknown | undefined;
 }
 
 /**
@@ -57,30 +59,23 @@ interface Directory {
  * Both cases are reported rather than thrown, because the node must keep running. No other process
  * can use the store until it is closed.
  *
- * @param directory The directory of the store.
- * @param report Receives messages for the operator, with an alarm if a later write fails.
- * @param known The newest incarnation of this node that peers have seen, if any. The store's new
- * incarnation exceeds it.
- * @returns The open store. `recovered.loss` is set if the node may have lost an order.
+ * @param known The newest incarnation of this node that peers have seen, if any.
  * @throws `OperatorError` if another process is using the store, a newer release wrote it, or
  * LevelDB cannot be loaded.
- * @example
- * ```ts
- * const store = await openLevelStore('data/n1', (message) => console.error(message));
- * ```
  */
-export const openLevelStore = async (
+export const openStoreDirectory = async (
   directory: string,
   report: StoreReporter,
   known?: number,
+  findUnknown?: FindUnknown,
 ): Promise<Store> => {
   await loadLevel();
-  const place = { lock: new StoreLock(directory), report };
+  const place = { lock: new StoreLock(directory), report, findUnknown };
   const release = place.lock.hold();
   let found: Inspection | undefined;
   try {
     ensureDirectory(directory);
-    found = await inspectStore(place.lock);
+    found = await inspectStore(place.lock, findUnknown);
     if ((await measureFreeBytes(directory)) < SPARE_BYTES) throw new Error('the disk is full');
     const isPrivate = isPrivateFolder(directory);
     const store = await openInspected(place, found, known);
@@ -242,7 +237,7 @@ const reopen = async (
   lock.assertWritable();
   const freeBytes = await measureFreeBytes(directory);
   if (freeBytes < SPARE_BYTES) return undefined;
-  const found = await inspectStore(lock);
+  const found = await inspectStore(lock, place.findUnknown);
   if (freeBytes < found.logBytes + SPARE_BYTES) return undefined;
   return accepts(storedIn(found)) ? openInspected(place, found, known) : 'refused';
 };

@@ -12,11 +12,8 @@
  * corrupt, the node continues with a new one and the status `damagedStore`.
  */
 
-import {
-  type SelectAdditions,
-  toAdditionPuts,
-} from '../../actors/district/node/unstored-orders.ts';
 import type { Batch, Store } from '../../actors/io/storage.ts';
+import type { SelectAdditions } from '../../actors/node/incarnations.ts';
 import type { Stored } from '../../machines/stored-state.ts';
 import { isRetained, type RetainedStore, recover } from './retained-store.ts';
 import { holdsHistory } from './store-opening.ts';
@@ -40,7 +37,7 @@ export const succeedStore = async (
 ): Promise<Store> => {
   if (movesToDisk(previous, next.recovered)) return moveToDisk(previous, next);
   const additions = select?.(next.recovered) ?? {};
-  const puts = toAdditionPuts(additions);
+  const puts = Object.entries(additions).map(([key, value]) => ({ key, value }));
   if (puts.length === 0) return next;
   return write({ ...next, recovered: { ...next.recovered, ...additions } }, { puts, removes: [] });
 };

@@ -7,7 +7,6 @@ import type { MessageAuthenticator } from '../../protocol/cluster/message-authen
 import { withoutEchoes } from '../../transport/echo-filter.ts';
 import type { Transport } from '../../transport/transport.ts';
 import { compiledMemberMachines } from '../../xstate-tools/compiler/compiled-copies.ts';
-import { decodeOnce } from '../district/decode-cache.ts';
 import type { Disk } from '../district/simulated-disk.ts';
 import type { EventLoop } from '../district/simulated-host.ts';
 import type { VirtualClock } from '../district/virtual-clock.ts';
@@ -57,7 +56,7 @@ export const createMemberHost = ({
     openOrigin: () => disk.openOrigin(),
     createNode: ({ suspension: _, ...options }) =>
       createMember(
-        { ...options, transport: withoutEchoes(transport), wall, decode: decodeOnce, seal },
+        { ...options, transport: withoutEchoes(transport), wall, seal },
         parts.machines ?? compiledMemberMachines(),
       ),
   };

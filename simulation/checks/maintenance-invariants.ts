@@ -5,7 +5,7 @@
  * A confirmed command is *binding* unless another command on the same subject may have taken effect
  * after it. A command of unknown outcome may take effect at any later time.
  */
-import type { CommandOutcome } from '../../actors/requests/command-submitter.ts';
+import type { CommandOutcome } from '../../actors/district/node/command-submitter.ts';
 import { HISTORY_MAX, readAudit } from '../../protocol/cluster/audit.ts';
 import { requestIdOf } from '../../protocol/cluster/log-commands.ts';
 import { digestOf } from '../../protocol/digest.ts';

@@ -2,7 +2,7 @@
  * Checks that operator commands do what their outcome says, and that flash and dark orders last for
  * their duration. Only commands that were reported with {@link OrderChecker.submitted} are checked.
  */
-import type { CommandOutcome } from '../../actors/requests/command-submitter.ts';
+import type { CommandOutcome } from '../../actors/district/node/command-submitter.ts';
 import { requestIdOf } from '../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { Emitted } from '../../protocol/district/events/event.ts';

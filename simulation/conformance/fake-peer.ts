@@ -1,9 +1,12 @@
 /** A member of the fake cluster, with its own id, incarnation, message counter and address. */
+
 import type { Clock } from '../../actors/bus/clock.ts';
 import { FreshnessChallenge } from '../../actors/wire/freshness-challenge.ts';
 import { messageAs } from '../../actors/wire/replay-check.ts';
 import { encode, type Sender } from '../../protocol/cluster/codec.ts';
+import type { Only } from '../../protocol/cluster/event.ts';
 import type { MessageAuthenticator } from '../../protocol/cluster/message-authentication.ts';
+import type { Message as ClusterMessage } from '../../protocol/cluster/messages.ts';
 import { decode } from '../../protocol/district/events/codec.ts';
 import type { Message } from '../../protocol/district/events/messages.ts';
 import type { Address, Loss, Origin, Port, Transport } from '../../transport/transport.ts';
@@ -40,7 +43,7 @@ export class FakePeer {
   counter = 0;
   readonly #options: FakePeerOptions;
   readonly #freshness: FreshnessChallenge | undefined;
-  #announcement: Message | undefined;
+  #announcement: Only<Message, 'membership.announce'> | undefined;
   #port: Port | undefined;
 
   constructor(options: FakePeerOptions) {
@@ -85,7 +88,10 @@ export class FakePeer {
    * Encodes a message from this peer. Uses the next message counter value, unless the caller
    * specifies one.
    */
-  encode(message: Message, { alter, ...override }: MessageOverride = {}): Uint8Array {
+  encode(
+    message: Message | ClusterMessage,
+    { alter, ...override }: MessageOverride = {},
+  ): Uint8Array {
     const { id, group, incarnation, wall, seal } = this.#options;
     if (override.counter === undefined) this.counter += 1;
     if (message.type === 'membership.announce') this.#announcement = message;

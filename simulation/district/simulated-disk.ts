@@ -6,13 +6,11 @@
  * After a restart the disk recovers the same state as `runtime/store/level-store.ts` would.
  */
 
-import {
-  type SelectAdditions,
-  toAdditionPuts,
-} from '../../actors/district/node/unstored-orders.ts';
-import type { Batch, Store, StoreOrigin } from '../../actors/io/storage.ts';
+import type { Store } from '../../actors/district/io/store.ts';
+import type { Batch, StoreOrigin } from '../../actors/io/storage.ts';
+import type { SelectAdditions } from '../../actors/node/incarnations.ts';
 import { LOG_END, type LogPosition, logKey } from '../../machines/cluster/consensus/log.ts';
-import { type Stored, toStored } from '../../machines/stored-state.ts';
+import { type Stored, toStored } from '../../machines/district/stored-state.ts';
 import { nextIncarnation } from '../../protocol/cluster/incarnation.ts';
 import type { Entry } from '../../protocol/district/log/log-commands.ts';
 import type { Random } from './random.ts';
@@ -143,9 +141,15 @@ export class Disk {
     this.#incarnation = nextIncarnation({ stored: this.#incarnation, wallMs, known, draw: sample });
     this.#hasFailed = this.onWriteFailed !== undefined;
     const recovered = this.#recover();
-    const additions = selectAdditions?.(recovered) ?? {};
+    const additions = (selectAdditions?.(recovered) ?? {}) as Partial<Stored>;
     if (!this.#hasFailed)
-      this.#apply({ batch: { puts: toAdditionPuts(additions), removes: [] }, done: () => {} });
+      this.#apply({
+        batch: {
+          puts: Object.entries(additions).map(([key, value]) => ({ key, value })),
+          removes: [],
+        },
+        done: () => {},
+      });
     const fails = () => {
       this.#hasFailed ||= this.onWriteFailed !== undefined;
       return this.#hasFailed;

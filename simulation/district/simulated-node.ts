@@ -9,17 +9,19 @@
 import type { Stopwatch } from '../../actors/bus/bus.ts';
 import type { OpenLamps } from '../../actors/district/io/lamps.ts';
 import type { SensorListener } from '../../actors/district/io/sensors.ts';
+import type { Store } from '../../actors/district/io/store.ts';
 import {
   createNode,
   type GreenwaveNode,
   type NodeOptions,
 } from '../../actors/district/node/node.ts';
-import type { Store } from '../../actors/io/storage.ts';
+import { DISTRICT_SUCCESSION } from '../../actors/district/node/unstored-orders.ts';
 import {
   Incarnations,
   type PreviousIncarnation,
   type RestartOptions,
 } from '../../actors/node/incarnations.ts';
+import type { AgreedDescription } from '../../machines/district/description/description-choice.ts';
 import type { NodeMachines } from '../../machines/node.ts';
 import type { Alarm } from '../../protocol/alarms.ts';
 import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
@@ -114,7 +116,7 @@ export class SimulatedNode {
   /** Called with every event on the node's bus, in every incarnation. */
   onEvent: ((event: Emitted) => void) | undefined;
   /** Decides the restarts within the node's process. */
-  #incarnations: Incarnations | undefined;
+  #incarnations: Incarnations<GreenwaveNode, AgreedDescription> | undefined;
   /** Set between the end of an incarnation and the start of the next one in the same process. */
   #previous: PreviousIncarnation | undefined;
 
@@ -178,20 +180,23 @@ export class SimulatedNode {
     this.#previous = undefined;
     this.#processState = 'running';
     this.#loop = loop;
-    incarnations.start(store, (_, restart) => this.#createNode(loop, store, restart));
+    incarnations.start(store, (_, restart, agreed) =>
+      this.#createNode(loop, store, { ...restart, ...(agreed && { agreed }) }),
+    );
   }
 
-  #createIncarnations(): Incarnations {
+  #createIncarnations(): Incarnations<GreenwaveNode, AgreedDescription> {
     const { disk, yielded, outlived, onConfigurationChanged } = this.#options;
-    const incarnations: Incarnations = new Incarnations({
+    const incarnations: Incarnations<GreenwaveNode, AgreedDescription> = new Incarnations({
+      succession: DISTRICT_SUCCESSION,
       // Each incarnation has its own event loop, and no timer outlasts a restart.
       clock: {
         now: this.clock.now,
         setTimeout: (fire, ms) => this.#loop?.setTimeout(fire, ms),
         clearTimeout: (timer) => this.#loop?.clearTimeout(timer),
       },
-      repair: ({ captureOrders }) =>
-        incarnations.endRepair({ isRepaired: disk.hasFailed && disk.canRepair(captureOrders()) }),
+      repair: ({ captureUnstored }) =>
+        incarnations.endRepair({ isRepaired: disk.hasFailed && disk.canRepair(captureUnstored()) }),
       // The callbacks below kill the node, once they have notified the simulated network.
       kill: () => {},
       restart: (previous) => {
@@ -204,7 +209,11 @@ export class SimulatedNode {
     return incarnations;
   }
 
-  #createNode(loop: EventLoop, store: Store, restart: RestartOptions): GreenwaveNode {
+  #createNode(
+    loop: EventLoop,
+    store: Store,
+    restart: RestartOptions & Pick<NodeOptions, 'agreed'>,
+  ): GreenwaveNode {
     const district = this.file;
     const { id, cabinet, wall, startWallMs, journal, hasContents, directForecasts } = this.#options;
     const observed = this.#createObservedNode(store.incarnation);

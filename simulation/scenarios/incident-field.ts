@@ -2,7 +2,7 @@
  * A simulated district as its technicians see it: boards, cables and memory cards. Every action
  * also tells the rule checker what has happened to the commands on a board.
  */
-import { readQuorumStatus } from '../../actors/node/roster-view.ts';
+import { readQuorumStatus } from '../../actors/district/node/roster-view.ts';
 import { assert } from '../../protocol/assert.ts';
 import type { MessageAuthenticator } from '../../protocol/cluster/message-authentication.ts';
 import { digestOf } from '../../protocol/digest.ts';

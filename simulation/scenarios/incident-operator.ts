@@ -3,7 +3,8 @@
  * each command from the observer's state, and submits it with the operator's key.
  */
 
-import { COMMIT_TIMEOUT_MS, type CommandOutcome } from '../../actors/requests/command-submitter.ts';
+import type { CommandOutcome } from '../../actors/district/node/command-submitter.ts';
+import { COMMIT_TIMEOUT_MS } from '../../actors/requests/request-client.ts';
 import { tentativeState } from '../../machines/cluster/consensus/replica-state.ts';
 import { districtStateMachine } from '../../machines/district/state-machine.ts';
 import { buildPlan } from '../../machines/signals/coordination/plan-builder.ts';

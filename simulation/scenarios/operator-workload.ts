@@ -2,7 +2,7 @@
  * The operators of a simulation. They give and cancel overrides through random nodes, while the
  * hosts' clocks go wrong and responses get lost. The simulation's faults add stopped nodes.
  */
-import { COMMIT_TIMEOUT_MS } from '../../actors/requests/command-submitter.ts';
+import { COMMIT_TIMEOUT_MS } from '../../actors/requests/request-client.ts';
 import type { Command } from '../../protocol/district/log/log-commands.ts';
 import type { Random } from '../district/random.ts';
 import type { Simulation } from '../district/simulation.ts';

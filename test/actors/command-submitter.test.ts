@@ -1,7 +1,8 @@
 /** The reasons that a refused command gives. */
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { realClock } from '../../actors/bus/clock.ts';
-import { COMMIT_TIMEOUT_MS, CommandSubmitter } from '../../actors/requests/command-submitter.ts';
+import { CommandSubmitter } from '../../actors/district/node/command-submitter.ts';
+import { COMMIT_TIMEOUT_MS } from '../../actors/requests/request-client.ts';
 
 test.each([
   [true, /^no leader accepted .* check the network .* repeat it.*: the reason$/],

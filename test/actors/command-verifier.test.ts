@@ -8,10 +8,10 @@ import {
 } from '../../actors/district/command-verification/command-verifier.ts';
 import { admitDescription } from '../../actors/district/command-verification/description-verification.ts';
 import { readKeys } from '../../actors/district/node/verifier-wiring.ts';
+import { signCommand } from '../../actors/district/wire/command-signature.ts';
 import { emptyStoredState } from '../../actors/io/storage.ts';
-import { signCommand } from '../../actors/wire/command-signature.ts';
 import { findAssignment } from '../../machines/district/description/description-choice.ts';
-import type { Followed } from '../../machines/followed-commands.ts';
+import type { Followed } from '../../machines/district/orders/followed-commands.ts';
 import type { Write } from '../../protocol/cluster/requests.ts';
 import type { BusEvent } from '../../protocol/district/events/event.ts';
 import type { Command, State } from '../../protocol/district/log/log-commands.ts';

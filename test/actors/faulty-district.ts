@@ -1,9 +1,11 @@
 /** A test district whose stores survive restarts, and can be copied, restored, filled and frozen. */
 
+import type { Store } from '../../actors/district/io/store.ts';
+import { toDistrictStore } from '../../actors/district/io/store.ts';
+import type { CommandOutcome } from '../../actors/district/node/command-submitter.ts';
 import type { GreenwaveNode } from '../../actors/district/node/node.ts';
-import { type Store, volatileStore } from '../../actors/io/storage.ts';
-import { readQuorumStatus } from '../../actors/node/roster-view.ts';
-import type { CommandOutcome } from '../../actors/requests/command-submitter.ts';
+import { readQuorumStatus } from '../../actors/district/node/roster-view.ts';
+import { volatileStore } from '../../actors/io/storage.ts';
 import type { Replica } from '../../machines/district/state-machine.ts';
 import type { Command } from '../../protocol/district/log/log-commands.ts';
 import { formatVoters } from '../../protocol/quorum-status.ts';
@@ -47,7 +49,7 @@ export class FaultyDistrict extends TestDistrict {
         else host.store.write(batch, done);
       };
       host.running = await this.open(id, {
-        store: { ...host.store, write },
+        store: toDistrictStore({ ...host.store, write }),
         lamps: () => ({ show: ignore, flash: ignore, leave: ignore, close: ignore }),
         isObserver: !this.district.intersections.some(({ node }) => node === id),
         yielded: () => {

@@ -1,5 +1,6 @@
 /** Tests that commands reach the district, and not the old cluster of a node that it has retired. */
 import { expect, test } from 'vitest';
+import { toDistrictStore } from '../../actors/district/io/store.ts';
 import { buildRetireCommand } from '../../protocol/district/log/roster.ts';
 import { buildRecoveredStore } from '../../runtime/district/store/new-cluster.ts';
 import { COMMITTED, darkOrder, FaultyDistrict } from './faulty-district.ts';
@@ -17,7 +18,7 @@ const recoverAndRetire = async (count: number) => {
   await town.advance(8_000);
   town.kill(...nodes);
   const { store } = town.install(survivor, town.copyStore(survivor));
-  const { recovered } = store.reopen();
+  const { recovered } = toDistrictStore(store.reopen());
   const { puts } = buildRecoveredStore(recovered, { node: survivor, store: 'recovered' });
   town.install(survivor, { id: 'recovered', values: new Map(puts.map((p) => [p.key, p.value])) });
   await town.start(survivor);

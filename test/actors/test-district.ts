@@ -4,10 +4,11 @@
  */
 
 import type { OpenLamps } from '../../actors/district/io/lamps.ts';
+import type { Store } from '../../actors/district/io/store.ts';
 import type { GreenwaveNode } from '../../actors/district/node/node.ts';
 import type { InspectorFeed } from '../../actors/district/observability/inspector-feed.ts';
 import type { LiveFeed } from '../../actors/district/observability/live-feed.ts';
-import { type Store, volatileStore } from '../../actors/io/storage.ts';
+import { volatileStore } from '../../actors/io/storage.ts';
 import { createDriver } from '../../cabinet/driver.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
 import { DRIVER_FEATURES } from '../../protocol/cabinet/driver-features.ts';

@@ -37,11 +37,11 @@ test('a member runs no machine of the signals, but an observer of a district run
   const district = { ...createDistrict(2), discovery };
   const observer = await joinCluster({ cluster: district, id: 'dashboard' });
   onTestFinished(() => observer.stop());
-  const listMissing = ({ currentNode }: typeof member) =>
+  const listMissing = ({ currentNode }: typeof observer) =>
     (Object.keys(machines) as (keyof typeof machines)[]).filter(
       (name) => !currentNode.getSnapshot(name),
     );
-  expect(listMissing(member)).toEqual(
+  expect(listMissing(member as unknown as typeof observer)).toEqual(
     Object.keys(machines).filter((name) => !findChartFile(name).startsWith('machines/cluster/')),
   );
   expect(listMissing(observer)).toEqual([]);

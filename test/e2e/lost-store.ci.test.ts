@@ -1,7 +1,7 @@
 /** Tests a lone crossing whose store is damaged or late, with real processes. */
 import { mkdirSync, readdirSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { openLevelStore } from '../../runtime/store/store-opening.ts';
+import { openLevelStore } from '../../runtime/district/store/district-store.ts';
 import { quickCrossing } from '../cabinet/quick-district.ts';
 import { TestRoot } from '../runtime/keys/test-root.ts';
 import { discoveryPort, type Process, Sandbox } from './processes.ts';

@@ -16,9 +16,9 @@ import { commit, type JoinClusterOptions, joinCluster, replicate } from '../../l
 import { connectLocal } from '../../platform/local-socket.ts';
 import { locateRuntimeFolder } from '../../platform/private-folder.ts';
 import { discoveryDefault } from '../../protocol/cluster/timing.ts';
+import { openLevelStore } from '../../runtime/district/store/district-store.ts';
 import { ServerCheck } from '../../runtime/http/local-user.ts';
 import { loadUserSecret } from '../../runtime/keys/user-secret.ts';
-import { openLevelStore } from '../../runtime/store/store-opening.ts';
 import { Multicast } from '../../transport/sockets/multicast.ts';
 import { InspectorServer } from '../../visualizer/inspector/server.ts';
 import { CLIENT_PATH, GREETING } from '../../xstate-tools/inspector-client/messages.ts';

@@ -1,7 +1,7 @@
 /** Tests what commands say about a node that waits at start-up, and how they end its wait. */
 import { readdirSync, writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { openLevelStore } from '../../runtime/store/store-opening.ts';
+import { openLevelStore } from '../../runtime/district/store/district-store.ts';
 import { crossroads } from './crossroads.ts';
 import { discoveryPort, type Process, Sandbox } from './processes.ts';
 

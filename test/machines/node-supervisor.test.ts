@@ -6,9 +6,9 @@
 import { describe, expect, expectTypeOf, test } from 'vitest';
 import { type AnyActorRef, createActor, fromCallback } from 'xstate';
 import { emptyStoredState } from '../../actors/io/storage.ts';
+import type { NodeInput } from '../../machines/district/node-input.ts';
 import { nodeMachine, nodeMachines } from '../../machines/node.ts';
-import type { NodeInput } from '../../machines/node-input.ts';
-import type { BusEvent } from '../../protocol/district/events/event.ts';
+import type { BusEvent } from '../../protocol/cluster/event.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 import { seeded } from '../transport/seeded-random.ts';
 import { anyIntersection } from './any-intersection.ts';

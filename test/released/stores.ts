@@ -4,8 +4,8 @@ import { existsSync, mkdtempSync, readdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
-import type { Store } from '../../actors/io/storage.ts';
-import { openLevelStore } from '../../runtime/store/store-opening.ts';
+import type { Store } from '../../actors/district/io/store.ts';
+import { openLevelStore } from '../../runtime/district/store/district-store.ts';
 import { removeFolder } from '../remove-folder.ts';
 import { RELEASES, releasedFile } from './releases.ts';
 

@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { OpenLamps } from '../../actors/district/io/lamps.ts';
+import { toDistrictStore } from '../../actors/district/io/store.ts';
 import { createNode } from '../../actors/district/node/node.ts';
 import type { Store } from '../../actors/io/storage.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
@@ -48,7 +49,15 @@ const startNode = async (data: string | undefined, known: () => number) => {
       stores.push(store);
       const { district, clock } = town;
       const transport = town.network.transport('n1');
-      const node = createNode({ id: 'n1', district, transport, store, lamps, clock, ...next });
+      const node = createNode({
+        id: 'n1',
+        district,
+        transport,
+        store: toDistrictStore(store),
+        lamps,
+        clock,
+        ...next,
+      });
       node.watch((event) => {
         if (event.type === 'membership.duplicate') reports.push(event.reason);
       });
@@ -127,7 +136,15 @@ test('a failure to start the next incarnation is reported', async () => {
           return { show: () => {}, leave: () => {}, close: () => {} };
         };
         const transport = town.network.transport('n1');
-        return createNode({ id: 'n1', district, transport, store, lamps, clock, ...next });
+        return createNode({
+          id: 'n1',
+          district,
+          transport,
+          store: toDistrictStore(store),
+          lamps,
+          clock,
+          ...next,
+        });
       },
     },
   );

@@ -10,7 +10,7 @@ import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 
 test('a node that merges while it stops starts no further incarnation', async () => {
   const open = createStoreOpener(undefined, () => {});
-  const create = vi.fn<NodeFactory>(
+  const create = vi.fn<NodeFactory<GreenwaveNode>>(
     (_, { yielded }) =>
       ({
         start: () => {},
@@ -40,7 +40,7 @@ test.each(['restart', 'stop'])(
     const attempt = new Promise<DirectoryStore>((resolve) => {
       endAttempt = () => resolve(createStore('repaired'));
     });
-    const create = vi.fn<NodeFactory>(
+    const create = vi.fn<NodeFactory<GreenwaveNode>>(
       ({ id }) =>
         ({
           start: () => void steps.push(`start on ${id}`),

@@ -4,14 +4,14 @@
  * timings are comparable. Rejections are logged at most once per second.
  */
 
+import { DISTRICT_PROTOCOL } from '../../actors/district/wire/wire-hooks.ts';
 import { emptyStoredState } from '../../actors/io/storage.ts';
 import { Admission } from '../../actors/wire/admission.ts';
 import { FreshnessChallenge } from '../../actors/wire/freshness-challenge.ts';
 import { RejectionLog } from '../../actors/wire/rejection-log.ts';
-import type { NodeInput } from '../../machines/node-input.ts';
+import type { NodeInput } from '../../machines/district/node-input.ts';
 import { encode } from '../../protocol/cluster/codec.ts';
 import { discoveryDefault, lan } from '../../protocol/cluster/timing.ts';
-import { decode } from '../../protocol/district/events/codec.ts';
 import type { Message } from '../../protocol/district/events/messages.ts';
 import { Keyring } from '../../runtime/keys/authentication/keyring.ts';
 import { type KeySet, SECRET_BYTES } from '../../runtime/keys/shared/shared-keyring.ts';
@@ -179,7 +179,7 @@ const createAdmission = (hasKeys: boolean): Admission => {
   const logEnd = () => 0;
   const admission = new Admission({
     node: input,
-    decode,
+    protocol: DISTRICT_PROTOCOL,
     rejections,
     keyed,
     now,

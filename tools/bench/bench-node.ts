@@ -12,8 +12,8 @@ import { checkDistrict } from '../../protocol/district/check-district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import { createNode } from '../../runtime/district/create-node.ts';
 import { InspectorStream } from '../../runtime/district/inspector-client.ts';
+import { openLevelStore } from '../../runtime/district/store/district-store.ts';
 import { newIncarnation, newStoreId } from '../../runtime/store/level-store.ts';
-import { openLevelStore } from '../../runtime/store/store-opening.ts';
 import { udpTcp } from '../../transport/sockets/udp-tcp.ts';
 import { SampleKeys } from '../sample-keys.ts';
 

@@ -14,7 +14,10 @@ import {
   findAssignment,
   isConfirmedIn,
 } from '../../../machines/district/description/description-choice.ts';
-import type { Followed, FollowedDescription } from '../../../machines/followed-commands.ts';
+import type {
+  Followed,
+  FollowedDescription,
+} from '../../../machines/district/orders/followed-commands.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import { isRetired, isSameVoter, VACANT } from '../../../protocol/cluster/roster.ts';
 import { canonicalJson, digestOf } from '../../../protocol/digest.ts';

@@ -9,8 +9,11 @@ import {
   toOrder,
   withSuspended,
 } from '../../../machines/district/commands/overrides.ts';
+import type {
+  Followed,
+  FollowedOrder,
+} from '../../../machines/district/orders/followed-commands.ts';
 import { hasEnded, toValues } from '../../../machines/district/registers/register-values.ts';
-import type { Followed, FollowedOrder } from '../../../machines/followed-commands.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import { type Order, targetsOf } from '../../../protocol/district/log/operator-orders.ts';

@@ -8,8 +8,8 @@
  */
 
 import { isLampOrder } from '../../../machines/district/commands/overrides.ts';
+import type { Followed } from '../../../machines/district/orders/followed-commands.ts';
 import { digestOrder } from '../../../machines/district/orders/missed-orders.ts';
-import type { Followed } from '../../../machines/followed-commands.ts';
 import { type Order, orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
 
 /** Maximum number of unverified orders that a cabinet remembers. */

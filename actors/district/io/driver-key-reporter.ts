@@ -4,7 +4,7 @@
  * or too old to take records, is never reported.
  */
 import type { RecordSet } from '../../../protocol/cluster/key-records.ts';
-import type { Deliver } from '../../bus/bus.ts';
+import type { Deliver } from '../node-bus.ts';
 
 const DIGEST_PATTERN = /^[\w-]{22}$/;
 

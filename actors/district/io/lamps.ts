@@ -10,7 +10,7 @@
  * provide an in-process driver.
  */
 import { fromCallback } from 'xstate';
-import type { NodeInput } from '../../../machines/node-input.ts';
+import type { NodeInput } from '../../../machines/district/node-input.ts';
 import {
   type DriverFeature,
   describeMissingFeatures,
@@ -27,7 +27,7 @@ import type { Only } from '../../../protocol/cluster/event.ts';
 import type { RecordSet } from '../../../protocol/cluster/key-records.ts';
 import type { BusEvent, Fact } from '../../../protocol/district/events/event.ts';
 import type { Flash, ShowLampsRequest } from '../../../protocol/district/events/requests.ts';
-import type { Deliver } from '../../bus/bus.ts';
+import type { Deliver } from '../node-bus.ts';
 import { CabinetInputs } from './cabinet-inputs.ts';
 import { DriverKeyReporter } from './driver-key-reporter.ts';
 import { StoreVersionKeeper, type VersionedStore } from './store-version-keeper.ts';

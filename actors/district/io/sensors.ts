@@ -8,10 +8,10 @@
  * safety check and must not depend on sensors.
  */
 import { fromCallback } from 'xstate';
-import type { NodeInput } from '../../../machines/node-input.ts';
+import type { NodeInput } from '../../../machines/district/node-input.ts';
 import type { SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { BusEvent } from '../../../protocol/district/events/event.ts';
-import type { Deliver } from '../../bus/bus.ts';
+import type { Deliver } from '../node-bus.ts';
 
 /**
  * Receives the readings of all sensors of an intersection, once per sampling step.

@@ -9,8 +9,8 @@
 import type { StoreVersion } from '../../../protocol/cabinet/lamp-driver-lines.ts';
 import type { BusEvent } from '../../../protocol/district/events/event.ts';
 import { orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
-import type { Deliver } from '../../bus/bus.ts';
-import type { Store } from '../../io/storage.ts';
+import type { Deliver } from '../node-bus.ts';
+import type { Store } from './store.ts';
 
 const OWNER = 'lamps';
 

@@ -18,10 +18,10 @@ import {
   buildRollCallAnswer,
   buildStartupAnswer,
 } from '../../../machines/district/description/startup-answer.ts';
-import { hasLog } from '../../../machines/district/description/startup-status.ts';
 import { pendingCarried } from '../../../machines/district/merge/carried.ts';
 import { saveCountdowns } from '../../../machines/district/orders/countdowns.ts';
 import { districtStateMachine } from '../../../machines/district/state-machine.ts';
+import { hasLog } from '../../../machines/stored-state.ts';
 import { assert } from '../../../protocol/assert.ts';
 import { canonicalJson, digestOf } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
@@ -30,10 +30,10 @@ import { decodeCommand } from '../../../protocol/district/log/decoded-command.ts
 import { intersectionOf, isShared } from '../../../protocol/district/queries.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { resolveSchedule } from '../../../protocol/district/schedule.ts';
-import type { NodeWiring, ResolvedNodeOptions } from '../../node/node-wiring.ts';
 import { startVerifier, type Verifier } from '../command-verification/command-verifier.ts';
 import { DriverSupport } from '../io/driver-support.ts';
 import type { NodeDescription } from './node-types.ts';
+import type { NodeWiring, ResolvedNodeOptions } from './node-wiring.ts';
 import { readKeys } from './verifier-wiring.ts';
 
 /** Returns the agreed description as the previous incarnation or the store has it. */

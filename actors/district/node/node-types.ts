@@ -1,6 +1,6 @@
 /** The public types of a node: its options and its interface. */
 
-import type { AnyActorLogic, AnyActorRef, InspectionEvent, SnapshotFrom } from 'xstate';
+import type { AnyActorLogic, SnapshotFrom } from 'xstate';
 import type {
   AgreedDescription,
   DescriptionChoice,
@@ -8,7 +8,7 @@ import type {
 import type { nodeMachines } from '../../../machines/node.ts';
 import type { Forecast } from '../../../machines/signals/vehicle-detection/links/platoon-forecast.ts';
 import type { encode } from '../../../protocol/cluster/codec.ts';
-import type { MessageAuthenticator } from '../../../protocol/cluster/message-authentication.ts';
+import type { AlarmKind } from '../../../protocol/district/alarm-table.ts';
 import type { decode } from '../../../protocol/district/events/codec.ts';
 import type { Message } from '../../../protocol/district/events/messages.ts';
 import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
@@ -18,23 +18,25 @@ import type { Command, State } from '../../../protocol/district/log/log-commands
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { GroupForecast } from '../../../protocol/district/status/signal-forecast.ts';
 import type { StartupStatus } from '../../../protocol/district/status/startup-status.ts';
-import type { Transport } from '../../../transport/transport.ts';
 import type { AlarmTracker } from '../../alarm-list/alarm-tracker.ts';
-import type { Stopwatch } from '../../bus/bus.ts';
-import type { Clock, WatchSuspension } from '../../bus/clock.ts';
-import type { Store } from '../../io/storage.ts';
-import type { CommandOutcome } from '../../requests/command-submitter.ts';
+import type { ReadingOf } from '../../node/assembly.ts';
+import type {
+  BusListener as ClusterListener,
+  ClusterNode,
+  ClusterNodeOptions,
+} from '../../node/cluster-node.ts';
 import type { Answer } from '../../requests/request-client.ts';
-import type { RejectionLog } from '../../wire/rejection-log.ts';
 import type { OpenLamps } from '../io/lamps.ts';
 import type { OpenSensors } from '../io/sensors.ts';
+import type { Store } from '../io/store.ts';
 import type { BusListener } from '../node-bus.ts';
+import type { CommandOutcome } from './command-submitter.ts';
 
 /**
  * Options for `createNode`. The caller provides all of the node's I/O: network, store, lamps,
  * sensors and clocks.
  */
-export interface NodeOptions {
+export interface NodeOptions extends ClusterNodeOptions {
   /**
    * The node's id, which must be unique in its district. Unless the node is an observer, the
    * district must assign it to an intersection.
@@ -42,8 +44,6 @@ export interface NodeOptions {
   readonly id: string;
   /** The district that the node belongs to, as returned by `readDistrict`. */
   readonly district: District;
-  /** The network transport, such as `udpTcp`. */
-  readonly transport: Transport;
   /** The open store for the node's vote and log. The node closes it when it stops. */
   readonly store: Store;
   /** Connects to the lamp driver of the node's intersection. */
@@ -58,19 +58,6 @@ export interface NodeOptions {
    * `greenwave ntcip`. The actor gets the input and the events of that machine.
    */
   readonly signalControl?: AnyActorLogic | undefined;
-  /** The monotonic clock for timers and event timestamps. Defaults to `realClock`. */
-  readonly clock?: Clock;
-  /**
-   * Detects host suspensions, during which the monotonic clock does not advance. If omitted, the
-   * node assumes that the host is never suspended.
-   */
-  readonly suspension?: WatchSuspension;
-  /**
-   * Returns the wall-clock time in milliseconds since the Unix epoch, for journals and message
-   * headers. Time-of-day plans follow the time on which most of the district's hosts agree.
-   * Defaults to `Date.now`.
-   */
-  readonly wall?: () => number;
   /**
    * Returns the minutes since midnight, for timetables. Defaults to the local time in the
    * district's time zone, or in the host's time zone if the district specifies none.
@@ -80,20 +67,6 @@ export interface NodeOptions {
   readonly journal?: (line: JournalLine) => void;
   /** Whether the journal includes message payloads. Defaults to false. */
   readonly hasContents?: boolean;
-  /** Receives the XState inspection events of all the node's actors. */
-  readonly inspect?: (event: InspectionEvent) => void;
-  /**
-   * Receives the node's root actor before it starts. Unlike `inspect`, this lets a tool call
-   * `system.inspect` only while it needs the events. Never send events to the node's actors.
-   */
-  readonly onSupervisorCreated?: (supervisor: AnyActorRef) => void;
-  /** Hooks for measuring the processing time of each bus event. */
-  readonly stopwatch?: Stopwatch | undefined;
-  /**
-   * Called when one of the node's actors fails. The lamps finish their sequence and turn red, and
-   * the node stops all activity.
-   */
-  readonly failed?: (reason: string) => void;
   /**
    * Replaces the message decoder. A simulation that sends the same bytes to hundreds of nodes can
    * decode them once and share the frozen result.
@@ -101,33 +74,6 @@ export interface NodeOptions {
   readonly decode?: typeof decode;
   /** Replaces the message encoder. It must match the decoders of all receivers. */
   readonly encode?: typeof encode<Message>;
-  /**
-   * The message authenticator. If set, the node authenticates outgoing messages and rejects
-   * incoming messages that fail verification. The transport needs the same keys for its
-   * connections.
-   */
-  readonly seal?: MessageAuthenticator | undefined;
-  /**
-   * Cluster change callback: called when the node leaves its cluster to merge into another one. The
-   * caller must stop the node and create a new one on the same store.
-   *
-   * @param group The id of the new cluster.
-   */
-  readonly yielded?: (group: string) => void;
-  /**
-   * Called when the node has been superseded: peers have seen a newer incarnation of it, and no
-   * other running node uses its id. The caller must stop the node and create a new one with an
-   * incarnation greater than `by`.
-   *
-   * @param by The newer incarnation.
-   * @param outbids The option `outbids` for the new node.
-   */
-  readonly outlived?: (by: number, outbids?: number) => void;
-  /**
-   * Number of times that this process has restarted the node in succession because peers had seen a
-   * newer incarnation of it (see the `outlived` callback). Defaults to 0.
-   */
-  readonly outbids?: number;
   /**
    * Called when the node must run another description of its intersection. The caller must kill the
    * node and create a new one on the same store, with `agreed` set to `node.description.agreed`.
@@ -154,11 +100,6 @@ export interface NodeOptions {
    * Defaults to 5000. Use 0 only if the whole district is known to be new, as in a simulation.
    */
   readonly districtWaitMs?: number;
-  /**
-   * If true, the node is an observer: it follows the cluster's state without being a member.
-   * Defaults to false.
-   */
-  readonly isObserver?: boolean;
   /** For an observer: fetches the replicated state without its history, which is then incomplete. */
   readonly omitsHistory?: boolean;
   /**
@@ -166,11 +107,6 @@ export interface NodeOptions {
    * example, flash and dark orders if `lampOverrides` is listed.
    */
   readonly lacks?: readonly NodeFeature[];
-  /**
-   * Set if the cluster holds an application's state. It then forms only once this many nodes with
-   * empty stores agree, and never merges with another cluster.
-   */
-  readonly founders?: number;
 }
 
 /** The descriptions of a node's intersection. */
@@ -212,20 +148,7 @@ export interface SurveyOptions {
  * A traffic signal node, as returned by `createNode`. A node cannot be restarted after `stop` or
  * `kill`; create a new one instead.
  */
-export interface GreenwaveNode {
-  /** The node's id. */
-  readonly id: string;
-  /** Starts the machines and opens the transport and the lamp and sensor connections. */
-  start(): void;
-  /**
-   * Stops the node gracefully: notifies its peers, transfers leadership, and lets the lamps finish
-   * their sequence and end in red.
-   *
-   * @returns A promise that resolves when the node has stopped and its store is closed.
-   */
-  stop(): Promise<void>;
-  /** Stops the node immediately without notifying its peers, as if its process had been killed. */
-  kill(): void;
+export interface GreenwaveNode extends ClusterNode {
   /**
    * Returns the snapshot of one of the node's machines, or undefined if the machine is not running.
    *
@@ -261,8 +184,6 @@ export interface GreenwaveNode {
    * @returns The state and its log index, or the reasons for the rejection.
    */
   read(): Promise<Reading>;
-  /** Passes the leadership to another voter, if this node leads. A sole voter is elected again. */
-  stepDown(): void;
   /**
    * Requests the signal status of all nodes and subscribes to status changes. The responses arrive
    * as signal status events (`phases.tell`), which can be received with the `watch` method. The
@@ -290,6 +211,7 @@ export interface GreenwaveNode {
    * });
    */
   watch(listener: BusListener): void;
+  watch(listener: ClusterListener): void;
   /**
    * Acknowledges the active alarms of an intersection, a sensor or a node, on all nodes. The
    * responses arrive as `node.alarms` events. Repeat the call until one arrives.
@@ -313,16 +235,13 @@ export interface GreenwaveNode {
    * (`raise`) and clear one (`end`). The caller can use them to report faults that the node cannot
    * detect, such as a failed disk.
    */
-  readonly alarms: Pick<AlarmTracker, 'standing' | 'ended' | 'raise' | 'end'>;
+  readonly alarms: Pick<AlarmTracker<AlarmKind>, 'standing' | 'ended' | 'raise' | 'end'>;
   /** Tracks changes to the description of the node's intersection. Absent for an observer. */
   readonly description?: NodeDescription;
-  /** Returns the number of rejected messages, grouped by reason and source. */
-  rejections(): ReturnType<RejectionLog['counts']>;
 }
 
 /**
  * The result of {@link GreenwaveNode.read}: either the replicated state after applying all log
  * entries up to `index`, or the reasons why the read was rejected.
  */
-export type Reading =
-  { readonly state: State; readonly index: number } | Pick<Answer, 'problems' | 'transient'>;
+export type Reading = ReadingOf<State>;

@@ -1,7 +1,7 @@
 /** Sends status queries and alarm acknowledgements to other nodes. See `status-responder.ts`. */
 
-import type { NodeWiring } from '../../node/node-wiring.ts';
 import type { GreenwaveNode } from './node-types.ts';
+import type { NodeWiring } from './node-wiring.ts';
 
 export const createStatusClient = (
   wiring: NodeWiring,

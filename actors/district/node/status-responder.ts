@@ -3,26 +3,39 @@
  * forecasts. The responder is not a state machine, because no control decision depends on it.
  */
 
+import type { MemberView } from '../../../machines/cluster/alarms/watcher.ts';
+import type { NodeView } from '../../../machines/district/alarms/watcher.ts';
 import {
   type Subscriber,
   withSubscriber,
 } from '../../../machines/district/operator/status-subscribers.ts';
+import { districtStateMachine } from '../../../machines/district/state-machine.ts';
+import { nodeWatchers, statusReaders } from '../../../machines/node.ts';
+import { alarmTable } from '../../../protocol/district/alarm-table.ts';
 import type { BusEvent } from '../../../protocol/district/events/event.ts';
+import { collectStatusValues } from '../../../protocol/district/events/status-fields.ts';
 import { REPORTED_ORDERS_MAX } from '../../../protocol/district/events/status-messages.ts';
-import { intersectionOf } from '../../../protocol/district/queries.ts';
+import {
+  countExpectedNodes,
+  intersectionOf,
+  isShared,
+} from '../../../protocol/district/queries.ts';
 import { isWaiting } from '../../../protocol/district/status/startup-status.ts';
 import type { AlarmRunner } from '../../alarm-list/alarm-runner.ts';
 import { AlarmTracker } from '../../alarm-list/alarm-tracker.ts';
-import { connectWatchers } from '../../node/alarm-wiring.ts';
-import type { NodeWiring, ResolvedNodeOptions } from '../../node/node-wiring.ts';
-import { readQuorumStatus } from '../../node/roster-view.ts';
+import { connectWatchers } from '../../node/assembly.ts';
 import { readCalls } from '../observability/call-status.ts';
 import { ForecastPublisher } from '../observability/forecast-publisher.ts';
 import { IntersectionStatus } from '../observability/intersection-status.ts';
+import { computeNodeForecast } from '../observability/node-forecast.ts';
 import { OrderDurability } from '../observability/order-durability.ts';
+import { readRetimingExclusions } from '../observability/retiming-view.ts';
+import { readScheduleStatus } from '../observability/schedule-view.ts';
 import { readServedPreemption } from '../observability/served-preemption.ts';
 import { readTimeBaseStatus } from '../observability/time-base-view.ts';
 import type { GreenwaveNode } from './node-types.ts';
+import type { NodeWiring, ResolvedNodeOptions } from './node-wiring.ts';
+import { readQuorumStatus, readRosterView } from './roster-view.ts';
 
 interface ReplyAddress {
   readonly host: string;
@@ -61,7 +74,7 @@ export const createStatusResponder = (
       ...intersectionStatus.getOverrides(),
       ...storedOrders.getReport(),
       ...(intersection !== undefined && { control: intersectionStatus.getControl() }),
-      ...wiring.kind.readStatusValues?.(wiring.stateOf),
+      ...collectStatusValues((name) => statusReaders[name](wiring.stateOf)),
       wallMs: wiring.majorityClock.read().wallMs,
       timeBase: readTimeBaseStatus(wiring.stateOf, clock.now()),
       ...getQuorum(),
@@ -104,9 +117,13 @@ export const createStatusResponder = (
     const orders = (election?.leader ?? id) === id ? replica?.state.orders : undefined;
     return orders && { committedOrders: orders.slice(0, REPORTED_ORDERS_MAX) };
   };
-  const getPlanning = () => wiring.kind.readPlanning?.(wiring.stateOf);
+  const getPlanning = () => {
+    const notRetimed = readRetimingExclusions(wiring.stateOf);
+    const schedule = readScheduleStatus(wiring.stateOf);
+    return notRetimed && { notRetimed, ...(schedule && { schedule }) };
+  };
 
-  const forecast = () => wiring.kind.forecast?.(wiring.stateOf, clock.now()) ?? null;
+  const forecast = () => computeNodeForecast(wiring.stateOf, clock.now());
   const forecastPublisher = new ForecastPublisher({
     clock,
     send: ({ host, port }) => {
@@ -135,7 +152,13 @@ export const createStatusResponder = (
     }
   };
 
-  const watchers = connectWatchers(wiring, options, alarms);
+  const watchers = connectWatchers(wiring.cluster, options, {
+    watchers: nodeWatchers,
+    rules: alarmTable,
+    tracker: alarms,
+    stateMachine: districtStateMachine,
+    view: createView(wiring, options),
+  });
   if (!options.isObserver) {
     wiring.watch((emitted) => {
       // The bus also carries messages from other nodes, although the listener's TypeScript type
@@ -148,4 +171,28 @@ export const createStatusResponder = (
     });
   }
   return { alarms, forecast, watchers };
+};
+
+/** Returns what a district's watchers see besides the cluster. */
+const createView = (
+  { stateOf, majorityClock }: NodeWiring,
+  { id, district, store, cabinet }: ResolvedNodeOptions,
+): Omit<NodeView, Exclude<keyof MemberView, 'expect'>> => {
+  const intersection = intersectionOf(district, id);
+  return {
+    expect: countExpectedNodes(district),
+    intersection: intersection?.id,
+    sharedGroups:
+      intersection && isShared(intersection)
+        ? intersection.groups.flatMap((group) =>
+            intersection.nodes?.[group.id] === id ? group.id : [],
+          )
+        : undefined,
+    district,
+    store: { id: store.id, isRetired: store.recovered.isRetired === true },
+    driverLacksFlash: () => cabinet?.driver.lacksFlash === true,
+    readRoster: () => readRosterView(stateOf),
+    readPlans: () => stateOf('coordination')?.context,
+    compareClocks: () => majorityClock.compare(),
+  };
 };

@@ -9,16 +9,21 @@
  * and nothing could ever end it. The node then keeps running as it is.
  */
 
-import type { LogPosition } from '../../../machines/cluster/consensus/log.ts';
-import { termAt } from '../../../machines/cluster/consensus/log.ts';
+import { type LogPosition, termAt } from '../../../machines/cluster/consensus/log.ts';
 import { identifyOrder, withSuspended } from '../../../machines/district/commands/overrides.ts';
+import type { AgreedDescription } from '../../../machines/district/description/description-choice.ts';
 import { findOrdersAhead } from '../../../machines/district/merge/carried.ts';
 import { saveCountdowns } from '../../../machines/district/orders/countdowns.ts';
+import type { Followed } from '../../../machines/district/orders/followed-commands.ts';
 import type { Context as Orders } from '../../../machines/district/orders/orders.ts';
 import { pendingAdded, recoverOrders } from '../../../machines/district/orders/stored-orders.ts';
-import type { Followed } from '../../../machines/followed-commands.ts';
-import type { Stored } from '../../../machines/stored-state.ts';
-import type { Batch, Store } from '../../io/storage.ts';
+import type { Stored } from '../../../machines/district/stored-state.ts';
+import type {
+  SelectAdditions as SelectClusterAdditions,
+  Succession,
+} from '../../node/incarnations.ts';
+import type { Store } from '../io/store.ts';
+import { toDistrictStore } from '../io/store.ts';
 import type { GreenwaveNode } from './node-types.ts';
 
 /** Values of a store. Each has its name as its key. */
@@ -26,9 +31,6 @@ export type Additions = Pick<Stored, 'added' | 'orders' | 'followed'>;
 
 /** Returns what `stored` lacks, or undefined if it cannot hold an override that the node follows. */
 export type SelectAdditions = (stored: Stored) => Additions | undefined;
-
-export const toAdditionPuts = (additions: Additions): Batch['puts'] =>
-  Object.entries(additions).map(([key, value]) => ({ key, value }));
 
 /** What an incarnation knows about its overrides at one instant. */
 interface Knowledge {
@@ -39,8 +41,22 @@ interface Knowledge {
   readonly atMs: number;
 }
 
+/** A node passes on its unstored overrides, and the description that its district has agreed on. */
+export const DISTRICT_SUCCESSION: Succession<GreenwaveNode, AgreedDescription> = {
+  watchUnstored: (node, store, now) =>
+    watchUnstoredOrders(node, toDistrictStore(store), now) as () => SelectClusterAdditions,
+  captureLegacy: ({ description }, previous) => {
+    const agreed = description?.agreed;
+    return (store) => {
+      if (!agreed || (previous.isRepaired && store.id !== previous.store.id)) return undefined;
+      // A log position has no meaning in another cluster.
+      return previous.group === undefined ? agreed : { ...agreed, index: 0, term: 0 };
+    };
+  },
+};
+
 /** Returns a function that captures what the node follows. It must be called before the node stops. */
-export const watchUnstoredOrders = (
+const watchUnstoredOrders = (
   node: Pick<GreenwaveNode, 'watch' | 'getSnapshot'>,
   { recovered }: Pick<Store, 'recovered'>,
   now: () => number,

@@ -5,8 +5,6 @@ import type { MessageAuthenticator } from '../../../protocol/cluster/message-aut
 import type { BusEvent, Emitted } from '../../../protocol/district/events/event.ts';
 import type { Command } from '../../../protocol/district/log/log-commands.ts';
 import type { AlarmRunner } from '../../alarm-list/alarm-runner.ts';
-import type { NodeWiring, ResolvedNodeOptions } from '../../node/node-wiring.ts';
-import { isAuthorised } from '../../wire/command-signature.ts';
 import {
   type Keys,
   listFindings,
@@ -14,6 +12,8 @@ import {
   stepVerifier,
   VERIFIED_MACHINES,
 } from '../command-verification/command-verifier.ts';
+import { isAuthorised } from '../wire/command-signature.ts';
+import type { NodeWiring, ResolvedNodeOptions } from './node-wiring.ts';
 
 /** Returns the keys as they are now. Each command's signature is checked once. */
 export const readKeys = (seal: MessageAuthenticator | undefined): Keys => {

@@ -11,6 +11,7 @@ import {
 import type { BusEvent, Fact, FactOf } from '../../../protocol/district/events/event.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { Clock } from '../../bus/clock.ts';
+import type { ClockReader } from '../../io/wake-up-timers.ts';
 import { createLocalTimeConverter, type LocalTime } from './local-time.ts';
 import type { MajorityClock } from './majority-clock.ts';
 import {
@@ -34,7 +35,8 @@ export interface HostTimeOptions {
   readonly minute?: () => number;
 }
 
-export class HostTime {
+export class HostTime implements ClockReader {
+  readonly requests = ['clock.ask', 'clock.sampleRequested'];
   readonly #options: HostTimeOptions;
   readonly #majorityClock: MajorityClock;
   readonly #toLocalTime: (wallMs: number) => LocalTime;
@@ -52,6 +54,10 @@ export class HostTime {
 
   onEvent(event: BusEvent): void {
     if (event.type === 'timebase.changed') this.#local = event.local;
+  }
+
+  answer(request: BusEvent): Fact {
+    return request.type === 'clock.sampleRequested' ? this.sample(request) : this.tell();
   }
 
   /** Answers `clock.ask`. Plans are selected by the same local time in which their cycles count. */

@@ -4,7 +4,7 @@
  */
 import { randomUUID } from 'node:crypto';
 import type { NatsConnection } from '@nats-io/transport-node';
-import { COMMIT_TIMEOUT_MS } from '../../../actors/requests/command-submitter.ts';
+import { COMMIT_TIMEOUT_MS } from '../../../actors/requests/request-client.ts';
 import {
   OperatorError,
   RefusalError,

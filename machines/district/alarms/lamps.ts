@@ -15,7 +15,7 @@ interface Lamps {
  * its fail-safe flash, which a crew must not mistake for the order.
  */
 const checkDriver = ({ intersection: about, driverLacksFlash }: NodeView, state: Lamps) =>
-  about !== undefined && state.isFlashOrdered && driverLacksFlash
+  about !== undefined && state.isFlashOrdered && driverLacksFlash()
     ? raise('driverTooOld', { about, cause: 'lacksFlash', reason: describeOldDriver(about) })
     : end('driverTooOld', about);
 

@@ -35,7 +35,7 @@ export interface NodeView extends MemberView {
   readonly district: Pick<District, 'fallbackCycle'>;
   readonly store: { readonly id: string; readonly isRetired: boolean };
   /** True if the lamp driver cannot carry out a flash or dark order. */
-  readonly driverLacksFlash: boolean;
+  driverLacksFlash(): boolean;
   /** Returns undefined while the node belongs to no cluster. */
   readRoster(): RosterView<State> | undefined;
   /** Returns the plans of the node's file with the committed state. */

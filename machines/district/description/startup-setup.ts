@@ -7,6 +7,7 @@ import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/district/events/event.ts';
 import { orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
+import { type StoredLoss, toStartupPuts } from '../../stored-state.ts';
 import { isTimed } from '../commands/overrides.ts';
 import { keyOf } from '../orders/countdowns.ts';
 import { findAssignment, isConfirmedIn } from './description-choice.ts';
@@ -35,9 +36,7 @@ import {
   isStoredLoss,
   needsSupplier,
   type Progress,
-  type StoredLoss,
   SUPPLY,
-  toStartupPuts,
   toUnusedPut,
 } from './startup-status.ts';
 

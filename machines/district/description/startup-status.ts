@@ -6,30 +6,18 @@
 import type { Write } from '../../../protocol/cluster/requests.ts';
 import type { StoredLog } from '../../../protocol/district/log/stored-log.ts';
 import type { StartupStatus } from '../../../protocol/district/status/startup-status.ts';
+import type { StartupRecord, StoredLoss } from '../../stored-state.ts';
+import { hasLog, LOSS_KEY, toStartupPuts } from '../../stored-state.ts';
 import type { AgreedDescription } from './description-choice.ts';
 
 /** The statuses that follow from the store and the log. The verifier and the wait for a peer add the others. */
 export type StoreStatus = Exclude<StartupStatus, 'unverifiedOrder' | 'awaitingPeer'>;
-
-/** Why a cabinet may have lost an order, or `accepted` once a technician or a roll call has ended the wait. */
-export type StoredLoss = 'damagedStore' | 'unreadableStore' | 'lockedOut' | 'accepted';
-
-/** What a store records about start-up. It survives a merge. */
-export interface StartupRecord {
-  /** True once a peer has supplied the node while it waited, or an operator has recovered it. */
-  readonly isSupplied?: boolean;
-  /** Removed once the store has the district's log again. */
-  readonly loss?: StoredLoss;
-}
 
 export interface StartupFacts {
   readonly stored: StartupRecord & { readonly log: StoredLog; readonly carried?: object };
   readonly agreed: Pick<AgreedDescription, 'doubt'> | undefined;
   readonly waitForDistrict: boolean;
 }
-
-export const hasLog = ({ log }: { readonly log: StoredLog }): boolean =>
-  log.base !== null || log.entries.length > 0;
 
 export const deriveStatus = ({ stored, agreed, waitForDistrict }: StartupFacts): StoreStatus => {
   const { loss, isSupplied, carried } = stored;
@@ -95,19 +83,11 @@ export const computeStatus = (facts: StatusFacts, progress: Progress): StartupSt
   return facts.hasUnverifiedOrder && !isStoredLoss(status) ? 'unverifiedOrder' : status;
 };
 
-const LOSS_KEY = 'loss';
-const SUPPLIED_KEY = 'supplied';
-
 /** Marks a store that has not been used with a lamp driver yet, or removes the mark. */
 export const toUnusedPut = (isUnused: boolean): Write['puts'][number] => ({
   key: 'unused',
   value: isUnused || null,
 });
-
-export const toStartupPuts = ({ isSupplied, loss }: StartupRecord): Write['puts'] => [
-  ...(isSupplied ? [{ key: SUPPLIED_KEY, value: true }] : []),
-  ...(loss ? [{ key: LOSS_KEY, value: loss }] : []),
-];
 
 /** The write that ends every wait for a supplier. */
 export const SUPPLY: Pick<Write, 'puts' | 'removes'> = {

@@ -18,13 +18,12 @@ import {
   LEADERLESS,
   UNBLOCK_TIMER_ID,
 } from '../../cluster/merge/merge-direction.ts';
+import { type StartupRecord, toStartupPuts } from '../../stored-state.ts';
 import { mergesOf } from '../commands/merge-records.ts';
 import {
   applyStartupWrite,
-  type StartupRecord,
   type StatusInput,
   type StoreStatus,
-  toStartupPuts,
   withholdsFile,
 } from '../description/startup-status.ts';
 import type { StoredCountdowns } from '../orders/countdowns.ts';

@@ -13,7 +13,7 @@
  * All of this is checked when a command is proposed, and never when it is applied.
  */
 
-import { isOutdatedNode, REQUIRED_FEATURES } from '../../cluster/required-features.ts';
+import { REQUIRED_FEATURES } from '../../cluster/required-features.ts';
 import { isVacant } from '../../cluster/roster.ts';
 import { formatList } from '../../list-text.ts';
 import type { Intersection } from '../district.ts';
@@ -37,9 +37,6 @@ export const NODE_FEATURES: readonly string[] = [
 const NAMES_MAX = 20;
 
 /** Returns the ids of the outdated members, running or not. */
-export const listOutdatedNodes = ({ members }: State): string[] =>
-  members.filter((member) => !isVacant(member) && isOutdatedNode(member)).map(({ node }) => node);
-
 const lacks = (member: Member, feature: string) =>
   !isVacant(member) && !member.features?.includes(feature);
 

@@ -15,9 +15,9 @@ import { makePrivateFolder } from '../../../platform/private-folder.ts';
 import { createClusterName } from '../../../protocol/cluster/cluster-name.ts';
 import { OperatorError } from '../../files/operator-error.ts';
 import { prepareStateFolder } from '../../files/state-folder.ts';
-import { readExistingStore } from '../../store/existing-store.ts';
 import { hasStore } from '../../store/store-files.ts';
-import { openLevelStore } from '../../store/store-opening.ts';
+import { openLevelStore } from '../store/district-store.ts';
+import { readExistingStore } from '../store/existing-store.ts';
 import { AD_HOC_IDS } from './district.ts';
 import { type ProcessLock, tryLock } from './process-lock.ts';
 

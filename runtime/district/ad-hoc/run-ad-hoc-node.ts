@@ -14,16 +14,18 @@ import type {
   ClusterView,
   Departure,
 } from '../../../machines/cluster/member-lifecycle/departure.ts';
+import { districtStateMachine } from '../../../machines/district/state-machine.ts';
 import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import { readClusterView } from '../../departure/cluster-view.ts';
 import { depart } from '../../departure/depart.ts';
 import { createRequestListener } from '../../departure/retirement-requests.ts';
 import { OperatorError } from '../../files/operator-error.ts';
-import type { ExitReason, RunNodeOptions } from '../../host/run-node-options.ts';
+import type { ExitReason } from '../../host/node-host.ts';
 import { type KeyOptions, loadOptionalKeyring } from '../../keys/keyring.ts';
 import type { NetworkOptions } from '../../network-options.ts';
 import { checkStoreLocation } from '../../store/store-location.ts';
 import { runNode } from '../host/run-node.ts';
+import type { RunNodeOptions } from '../host/run-node-options.ts';
 import { latchFolder } from '../io/disk-latch.ts';
 import { runLamps } from '../lamp-driver/run-lamp-driver.ts';
 import { probeDistrict } from '../operator/district-probe.ts';
@@ -36,6 +38,7 @@ import {
   removeFolder,
   type Surroundings,
 } from './id-claim.ts';
+import { AD_HOC_RETIREMENTS } from './retirement-rules.ts';
 
 /** How long to listen before choosing an id. With a key, the replay check comes first. */
 const PROBE_MS = { plain: 400, authenticated: 1_000 };
@@ -93,17 +96,18 @@ const serve = async ({ id, data }: IdClaim, options: AdHocOptions): Promise<Endi
     journal: (line) => {
       if (line.kind !== 'error' || line.message !== locationWarning) journal(line);
     },
-    began: (node) => node.watch(createRequestListener(node, realClock)),
+    began: (node) => node.watch(createRequestListener(node, realClock, AD_HOC_RETIREMENTS)),
     ended: end,
   });
   const timer = setInterval(() => {
     if (signal.aborted) return;
-    const view = readClusterView(running.currentNode.getSnapshot);
+    const view = readClusterView(districtStateMachine, running.currentNode.getSnapshot);
     if (view.isRemoved) end({ why: 'removed' });
     else onView(view);
   }, VIEW_INTERVAL_MS);
   const leave = () =>
     depart(
+      districtStateMachine,
       () => running.currentNode,
       realClock,
       (why) => end({ why }),

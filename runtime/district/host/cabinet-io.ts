@@ -2,13 +2,14 @@
 import { realClock } from '../../../actors/bus/clock.ts';
 import type { OpenLamps } from '../../../actors/district/io/lamps.ts';
 import type { OpenSensors } from '../../../actors/district/io/sensors.ts';
+import { toDistrictStore } from '../../../actors/district/io/store.ts';
 import type { NodeOptions } from '../../../actors/district/node/node.ts';
 import { cabinetSocket, sensorSocket } from '../../../cabinet/host/address.ts';
+import type { AlarmKind } from '../../../protocol/district/alarm-table.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { intersectionOf } from '../../../protocol/district/queries.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { Host, IncarnationIo } from '../../host/node-host.ts';
-import type { RunNodeOptions } from '../../host/run-node-options.ts';
 import { isSupervised } from '../../io/supervision.ts';
 import { isTrial } from '../../keys/keyring.ts';
 import { hasWiringTable, withExpectedSensors } from '../expected-sensors.ts';
@@ -16,6 +17,7 @@ import { lampsAt } from '../lamp-driver/lamp-driver-client.ts';
 import { canRunCutOff, withLateAddress } from '../late-address.ts';
 import { sensorsAt } from '../sockets/sensor-socket.ts';
 import { HazardAlarm } from './hazard-alarm.ts';
+import type { RunNodeOptions } from './run-node-options.ts';
 import { refuseRealLamps } from './trial-lamps.ts';
 
 export class CabinetIo {
@@ -24,13 +26,13 @@ export class CabinetIo {
   /** True while the node cannot start, because the host lacks its address. */
   awaitsAddress = false;
   readonly hazards: HazardAlarm;
-  readonly #host: Host;
+  readonly #host: Host<AlarmKind>;
   readonly #options: RunNodeOptions;
   readonly #intersection: Intersection;
   readonly #sensors: OpenSensors;
   #addressWait = new AbortController();
 
-  constructor(host: Host, options: RunNodeOptions, intersection: Intersection) {
+  constructor(host: Host<AlarmKind>, options: RunNodeOptions, intersection: Intersection) {
     const { district, id } = options;
     const { report } = host.reporter;
     this.district = district;
@@ -63,7 +65,7 @@ export class CabinetIo {
     const transport = withLateAddress(sockets, {
       address: { host: this.#host.address, port: tcpPort ?? district.discovery.tcpPort },
       isUnicast: (this.#options.peers ?? []).length > 0,
-      runsCutOff: canRunCutOff(this.district, id, store),
+      runsCutOff: canRunCutOff(this.district, id, toDistrictStore(store)),
       onAddressTaken: restart.onConfigurationChanged,
       onBlocked: (isBlocked) => {
         this.awaitsAddress = isBlocked;

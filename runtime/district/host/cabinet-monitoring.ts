@@ -7,8 +7,8 @@ import type { GreenwaveNode, NodeOptions } from '../../../actors/district/node/n
 import { InspectorFeed } from '../../../actors/district/observability/inspector-feed.ts';
 import { LiveFeed } from '../../../actors/district/observability/live-feed.ts';
 import { statusSocket } from '../../../cabinet/host/address.ts';
+import type { AlarmKind } from '../../../protocol/district/alarm-table.ts';
 import type { Host } from '../../host/node-host.ts';
-import type { RunNodeOptions } from '../../host/run-node-options.ts';
 import { InspectorStream } from '../inspector-client.ts';
 import { feedSocket } from '../live-feed/feed-address.ts';
 import { serveFeed } from '../live-feed/feed-server.ts';
@@ -16,9 +16,10 @@ import { MissingNodes } from '../missing-nodes.ts';
 import { NodeStatusCollector } from '../node-status.ts';
 import { serveForecast } from '../sockets/forecast-socket.ts';
 import { serveStatus } from '../sockets/status-socket.ts';
+import type { RunNodeOptions } from './run-node-options.ts';
 
 export const createCabinetMonitoring = (
-  { address, reporter: { report } }: Host,
+  { address, reporter: { report } }: Host<AlarmKind>,
   options: RunNodeOptions,
   intersection: string,
 ) => {

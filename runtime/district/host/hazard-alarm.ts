@@ -1,6 +1,8 @@
 /** Raises `hazardUnaccepted` while a node has real lamps and its file has an unaccepted hazard. */
+
 import type { OpenLamps } from '../../../actors/district/io/lamps.ts';
 import { REAL_LAMPS } from '../../../protocol/cabinet/driver-features.ts';
+import type { AlarmKind } from '../../../protocol/district/alarm-table.ts';
 import { findHazards, stopsSignals } from '../../../protocol/district/hazards.ts';
 import { intersectionOf } from '../../../protocol/district/queries.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
@@ -8,12 +10,12 @@ import type { NodeReporter } from '../../host/node-reporter.ts';
 
 export class HazardAlarm {
   readonly #node: string;
-  readonly #reporter: NodeReporter;
+  readonly #reporter: NodeReporter<AlarmKind>;
   #district: District;
   #hasRealLamps = false;
   #reason: string | undefined;
 
-  constructor(node: string, district: District, reporter: NodeReporter) {
+  constructor(node: string, district: District, reporter: NodeReporter<AlarmKind>) {
     this.#node = node;
     this.#district = district;
     this.#reporter = reporter;

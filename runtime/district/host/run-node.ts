@@ -5,18 +5,22 @@
  */
 
 import { realClock } from '../../../actors/bus/clock.ts';
+import { toDistrictStore } from '../../../actors/district/io/store.ts';
+import { DISTRICT_SUCCESSION } from '../../../actors/district/node/unstored-orders.ts';
 import { ConfigError } from '../../../protocol/assert.ts';
+import { alarmTable } from '../../../protocol/district/alarm-table.ts';
 import { intersectionOf } from '../../../protocol/district/queries.ts';
-import { openHost, type RunningNode, startNode } from '../../host/node-host.ts';
-import type { RunNodeOptions } from '../../host/run-node-options.ts';
+import { openHost, startNode } from '../../host/node-host.ts';
 import { isSupervised } from '../../io/supervision.ts';
 import { checkStoreLocation } from '../../store/store-location.ts';
 import { createNode } from '../create-node.ts';
 import { watchDistrictFile } from '../district-watch.ts';
 import { serveStartup } from '../sockets/startup-socket.ts';
 import { selectDataFolder } from '../store/default-store.ts';
+import { findUnknown } from '../store/district-store.ts';
 import { CabinetIo } from './cabinet-io.ts';
 import { createCabinetMonitoring } from './cabinet-monitoring.ts';
+import type { RunNodeOptions, RunningNode } from './run-node-options.ts';
 import { watchTimeZoneRules } from './time-zone-rules.ts';
 
 /**
@@ -50,6 +54,8 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
   const host = await openHost({
     ...options,
     data,
+    alarmRules: alarmTable,
+    findUnknown,
     warn: (message) => journal?.({ t: Date.now(), node: id, kind: 'error', message }),
   });
   const { keyring, reporter } = host;
@@ -61,23 +67,28 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
   const io = new CabinetIo(host, options, intersection);
   const monitoring = createCabinetMonitoring(host, options, intersection.id);
   const running = await startNode(host, {
-    create: createNode,
     lateness: monitoring.lateness,
-    configure: (incarnation) => ({
-      ...io.connect(incarnation),
-      ...monitoring.configure(),
-      signalControl: options.signalControl,
-      lacks: options.lacks ?? [],
-      waitForDistrict: options.waitForDistrict === true,
-      mayHaveRealLamps: true,
-    }),
+    hasJournal: true,
+    succession: DISTRICT_SUCCESSION,
+    create: (shared, incarnation, agreed) =>
+      createNode({
+        ...shared,
+        ...(agreed && { agreed }),
+        ...io.connect(incarnation),
+        ...monitoring.configure(),
+        store: toDistrictStore(shared.store),
+        signalControl: options.signalControl,
+        lacks: options.lacks ?? [],
+        waitForDistrict: options.waitForDistrict === true,
+        mayHaveRealLamps: true,
+      }),
     onCreated: (node, { store }) => {
       monitoring.attach(node);
       node.watch((event) => {
         if (event.type === 'lamps.lost' && event.code === 'missingFeatures')
           ended({ why: 'refused', reason: `${id} cannot run: ${event.reason}` });
       });
-      began?.(node, store);
+      began?.(node, toDistrictStore(store));
     },
   });
   const getNode = () => running.currentNode;

@@ -9,7 +9,7 @@ import { digestOf } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { intersectionOf } from '../../../protocol/district/queries.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
-import { readExistingStore } from '../../store/existing-store.ts';
+import { readExistingStore } from '../store/existing-store.ts';
 import { locateDescription, locateSimulated } from './driver-descriptions.ts';
 
 interface StoredNode {

@@ -4,6 +4,7 @@
  * Its log is only a cache, so it also starts afresh if that log conflicts with the leader's.
  */
 import { realClock } from '../../../actors/bus/clock.ts';
+import type { CommandOutcome } from '../../../actors/district/node/command-submitter.ts';
 import {
   createNode,
   type GreenwaveNode,
@@ -11,7 +12,6 @@ import {
 } from '../../../actors/district/node/node.ts';
 import type { BusListener } from '../../../actors/district/node/node-types.ts';
 import { emptyStoredState, volatileStore } from '../../../actors/io/storage.ts';
-import type { CommandOutcome } from '../../../actors/requests/command-submitter.ts';
 import { newIncarnation, newStoreId } from '../../store/level-store.ts';
 
 export type ObserverNodeOptions = Omit<NodeOptions, 'store' | 'lamps' | 'isObserver' | 'yielded'>;
@@ -69,10 +69,10 @@ export const createObserverNode = (options: ObserverNodeOptions): GreenwaveNode 
       isEnded = true;
       node.kill();
     },
-    watch: (listener) => {
+    watch: ((listener: BusListener) => {
       listeners.push(listener);
       node.watch(listener);
-    },
+    }) as GreenwaveNode['watch'],
     submit: (command, done) => {
       const finish = (outcome: CommandOutcome) => {
         submissions.delete(finish);

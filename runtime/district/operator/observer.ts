@@ -6,12 +6,10 @@
  */
 
 import { realClock } from '../../../actors/bus/clock.ts';
+import type { CommandOutcome } from '../../../actors/district/node/command-submitter.ts';
 import type { GreenwaveNode } from '../../../actors/district/node/node.ts';
 import { readPlanTimeMs } from '../../../actors/district/observability/time-base-view.ts';
-import {
-  COMMIT_TIMEOUT_MS,
-  type CommandOutcome,
-} from '../../../actors/requests/command-submitter.ts';
+import { COMMIT_TIMEOUT_MS } from '../../../actors/requests/request-client.ts';
 import { messageAs } from '../../../actors/wire/replay-check.ts';
 import { termAt } from '../../../machines/cluster/consensus/log.ts';
 import { tentativeState } from '../../../machines/cluster/consensus/replica-state.ts';

@@ -2,6 +2,7 @@
  * Receives status messages from the network for `greenwave status`. With a keyring it accepts only
  * authenticated, fresh messages, as nodes do, and counts the messages that fail authentication.
  */
+
 import { realClock } from '../../../actors/bus/clock.ts';
 import { Announcer } from '../../../actors/wire/announcer.ts';
 import { FreshnessChallenge } from '../../../actors/wire/freshness-challenge.ts';
@@ -17,6 +18,7 @@ import {
   hasUserKeyId,
   UNEXPECTED_MAC_TEXT,
 } from '../../../protocol/cluster/message-authentication.ts';
+import type { AnyMessage } from '../../../protocol/cluster/messages.ts';
 import type { Audience } from '../../../protocol/cluster/requests.ts';
 import { decode } from '../../../protocol/district/events/codec.ts';
 import type { InboundMessage } from '../../../protocol/district/events/event.ts';
@@ -152,7 +154,7 @@ export class StatusListener implements Handlers {
     return 'fault' in opened ? opened.fault : undefined;
   }
 
-  #send(message: Message, audience: Audience): void {
+  #send(message: AnyMessage, audience: Audience): void {
     const bytes = encode(message, {
       id: this.#id,
       group: '',

@@ -6,11 +6,11 @@
 import { createServer, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { GreenwaveNode } from '../../../actors/district/node/node.ts';
+import { readRosterView } from '../../../actors/district/node/roster-view.ts';
 import {
   readPhases,
   readServedPreemption,
 } from '../../../actors/district/observability/served-preemption.ts';
-import { readRosterView } from '../../../actors/node/roster-view.ts';
 import { startupSocket } from '../../../cabinet/host/address.ts';
 import { readSocketLines } from '../../../cabinet/host/lines.ts';
 import { isLampOrder } from '../../../machines/district/commands/overrides.ts';

@@ -7,7 +7,7 @@ import { replayLog } from '../../../machines/district/replicated-state/log-repla
 import { isRetired } from '../../../protocol/cluster/roster.ts';
 import { describeStartupStatus } from '../../../protocol/district/status/startup-status.ts';
 import { OperatorError } from '../../files/operator-error.ts';
-import { withExistingStore } from '../../store/existing-store.ts';
+import { withExistingStore } from './existing-store.ts';
 import { buildRecoveredStore, type StoreSummary, summariseStore } from './new-cluster.ts';
 
 export interface RecoveryOptions {

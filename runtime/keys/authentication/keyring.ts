@@ -14,12 +14,7 @@ import {
   readHolderField,
   type VerifyOptions,
 } from '../../../protocol/cluster/message-authentication.ts';
-import {
-  findAcknowledgeViolation,
-  type OperatorLimits,
-} from '../../../protocol/cluster/operator-limits.ts';
-import { findLimitViolation } from '../../../protocol/district/log/command-traits.ts';
-import type { Command } from '../../../protocol/district/log/log-commands.ts';
+import type { OperatorLimits } from '../../../protocol/cluster/operator-limits.ts';
 import type { HolderLinkKeys, SharedKeys } from '../../../transport/transport.ts';
 import type { HolderFile } from '../holders/holder-file.ts';
 import {
@@ -158,10 +153,6 @@ export class Keyring implements MessageAuthenticator, SharedKeys {
 
   needsSignatureCheck(bytes: Uint8Array): boolean {
     return isIntroduction(bytes) || readHolderField(bytes) !== undefined;
-  }
-
-  objection(limits: OperatorLimits, command?: Command): string | undefined {
-    return command ? findLimitViolation(limits, command) : findAcknowledgeViolation(limits);
   }
 
   /** The pre-shared key for TLS. Throws if the key file has no shared secret. */

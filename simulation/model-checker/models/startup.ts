@@ -20,10 +20,10 @@ import {
 } from '../../../machines/district/description/startup.ts';
 import {
   deriveStatus,
-  hasLog,
   isUnusedStore,
 } from '../../../machines/district/description/startup-status.ts';
 import { type Context as Orders, ordersMachine } from '../../../machines/district/orders/orders.ts';
+import { hasLog } from '../../../machines/stored-state.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import type { BusEvent, Emitted } from '../../../protocol/district/events/event.ts';
 import type { Order } from '../../../protocol/district/log/operator-orders.ts';

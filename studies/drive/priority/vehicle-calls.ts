@@ -5,7 +5,7 @@
  * line.
  */
 
-import type { CommandOutcome } from '../../../actors/requests/command-submitter.ts';
+import type { CommandOutcome } from '../../../actors/district/node/command-submitter.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { Command } from '../../../protocol/district/log/log-commands.ts';
 import type { CallOptions, CallSummary } from './call-types.ts';

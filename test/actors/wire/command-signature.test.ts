@@ -1,13 +1,13 @@
 /** Tests the signatures that commands keep for a later merge. */
 import { generateKeyPairSync } from 'node:crypto';
 import { expect, test } from 'vitest';
-import { stampCommand } from '../../../actors/wire/command-audit.ts';
+import { stampCommand } from '../../../actors/district/wire/command-audit.ts';
 import {
   isAuthorised,
   listSignedCommands,
   listUnverified,
   signCommand,
-} from '../../../actors/wire/command-signature.ts';
+} from '../../../actors/district/wire/command-signature.ts';
 import { requestIdOf } from '../../../protocol/cluster/log-commands.ts';
 import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import { Keyring } from '../../../runtime/keys/authentication/keyring.ts';

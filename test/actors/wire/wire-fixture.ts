@@ -3,14 +3,15 @@
  * record messages.
  */
 import { createActor } from 'xstate';
+import { DISTRICT_PROTOCOL } from '../../../actors/district/wire/wire-hooks.ts';
 import { emptyStoredState } from '../../../actors/io/storage.ts';
 import { wireActor } from '../../../actors/wire/wire.ts';
-import type { NodeInput } from '../../../machines/node-input.ts';
+import type { NodeInput } from '../../../machines/district/node-input.ts';
 import type { Sender } from '../../../protocol/cluster/codec.ts';
+import type { BusEvent, Emitted, InboundMessage } from '../../../protocol/cluster/event.ts';
 import type { MessageAuthenticator } from '../../../protocol/cluster/message-authentication.ts';
 import { discoveryDefault, lan } from '../../../protocol/cluster/timing.ts';
 import { decode } from '../../../protocol/district/events/codec.ts';
-import type { BusEvent, Emitted, InboundMessage } from '../../../protocol/district/events/event.ts';
 import type { Message } from '../../../protocol/district/events/messages.ts';
 import { VirtualClock } from '../../../simulation/district/virtual-clock.ts';
 import { MemoryNetwork } from '../../../transport/simulated/memory.ts';
@@ -53,7 +54,7 @@ export const createWire = async (rest: Partial<NodeInput> = {}, seal?: MessageAu
       clock,
       getLastLogIndex: () => 0,
       timestamp: () => clock.now() / 1000,
-      decode,
+      protocol: DISTRICT_PROTOCOL,
       seal,
       deliver: (event) => delivered.push(event),
       onFatalError: (message) => failures.push(message),

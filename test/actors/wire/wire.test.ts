@@ -1,15 +1,14 @@
 /** Tests which network messages are delivered to the machines of a node. */
 import { describe, expect, test } from 'vitest';
 import { createActor } from 'xstate';
+import { DISTRICT_PROTOCOL } from '../../../actors/district/wire/wire-hooks.ts';
 import { wireActor } from '../../../actors/wire/wire.ts';
 import { encode } from '../../../protocol/cluster/codec.ts';
+import type { Emitted, InboundMessage } from '../../../protocol/cluster/event.ts';
 import { ALL } from '../../../protocol/cluster/requests.ts';
-import { decode } from '../../../protocol/district/events/codec.ts';
-import type { Emitted, InboundMessage } from '../../../protocol/district/events/event.ts';
 import { VirtualClock } from '../../../simulation/district/virtual-clock.ts';
 import { DATAGRAM_BYTES_MAX, type Port } from '../../../transport/transport.ts';
 import { settle } from '../test-district.ts';
-
 import {
   announce,
   beat,
@@ -135,7 +134,7 @@ describe('the wire actor rejects and logs', () => {
         clock,
         getLastLogIndex: () => 0,
         timestamp: () => 0,
-        decode,
+        protocol: DISTRICT_PROTOCOL,
         deliver: (event) => refused.push(event),
         onFatalError: () => {},
         onError: () => {},
@@ -187,7 +186,7 @@ test('the node fails if its transport cannot be opened', async () => {
       clock: new VirtualClock(),
       getLastLogIndex: () => 0,
       timestamp: () => 0,
-      decode,
+      protocol: DISTRICT_PROTOCOL,
       deliver: () => {},
       onFatalError: (message) => failures.push(message),
       onError: () => {},

@@ -10,7 +10,7 @@ import {
   removeFolder,
   type Surroundings,
 } from '../../../runtime/district/ad-hoc/id-claim.ts';
-import { openLevelStore } from '../../../runtime/store/store-opening.ts';
+import { openLevelStore } from '../../../runtime/district/store/district-store.ts';
 
 let folder = '';
 const claims: IdClaim[] = [];

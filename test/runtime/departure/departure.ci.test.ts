@@ -1,11 +1,15 @@
 /** Ad hoc nodes that join and leave, in virtual time. */
+
 import { expect, test } from 'vitest';
 import type { Departure } from '../../../machines/cluster/member-lifecycle/departure.ts';
+import { districtStateMachine } from '../../../machines/district/state-machine.ts';
+import type { Emitted } from '../../../protocol/cluster/event.ts';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
 import { readClusterView } from '../../../runtime/departure/cluster-view.ts';
 import { depart } from '../../../runtime/departure/depart.ts';
 import { createRequestListener } from '../../../runtime/departure/retirement-requests.ts';
 import { AD_HOC_IDS, createAdHocDistrict } from '../../../runtime/district/ad-hoc/district.ts';
+import { AD_HOC_RETIREMENTS } from '../../../runtime/district/ad-hoc/retirement-rules.ts';
 import { createSimulation } from '../../../simulation/district/simulation.ts';
 
 const createCluster = (count: number, seed: number) => {
@@ -15,19 +19,21 @@ const createCluster = (count: number, seed: number) => {
     journal: (line) => {
       if (line.kind !== 'fact') return;
       const node = simulation.node(line.node);
-      createRequestListener(node, node.clock)(line.event);
+      createRequestListener(node, node.clock, AD_HOC_RETIREMENTS)(line.event as Emitted);
     },
   });
   const run = async (ms: number) => {
     await simulation.run(simulation.now() + ms);
     expect(simulation.violations).toEqual([]);
   };
-  const viewOf = (id: string) => readClusterView(simulation.node(id).getSnapshot);
+  const viewOf = (id: string) =>
+    readClusterView(districtStateMachine, simulation.node(id).getSnapshot);
   const leave = async (ids: readonly string[]) => {
     const departures: Departure[] = [];
     for (const id of ids) {
       const node = simulation.node(id);
       depart(
+        districtStateMachine,
         () => node,
         node.clock,
         (how) => {

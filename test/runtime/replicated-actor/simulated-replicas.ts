@@ -3,7 +3,7 @@
  * reach their disks and nodes, replace their machine, and see them fail.
  */
 import { Actor, type AnyActorRef, type AnyStateMachine } from 'xstate';
-import type { GreenwaveNode } from '../../../actors/district/node/node.ts';
+import type { MemberNode } from '../../../actors/node/member.ts';
 import type { HostingClock } from '../../../actors/node/member-host.ts';
 import {
   type ReplicatedInput,
@@ -35,7 +35,7 @@ export class SimulatedReplicas<Machine extends AnyStateMachine> {
   readonly network: MemoryNetwork;
   readonly running = new Map<string, Replica<Machine>>();
   readonly disks = new Map<string, Disk>();
-  readonly nodes = new Map<string, GreenwaveNode>();
+  readonly nodes = new Map<string, MemberNode>();
   machine: Machine;
   options: ReplicateOptions = {};
   expect = 3;

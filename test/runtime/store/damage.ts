@@ -16,7 +16,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
 import type { Batch, Store } from '../../../actors/io/storage.ts';
 import { LOG_END, logKey } from '../../../machines/cluster/consensus/log.ts';
-import { openLevelStore } from '../../../runtime/store/store-opening.ts';
+import { openLevelStore } from '../../../runtime/district/store/district-store.ts';
 import { removeFolder } from '../../remove-folder.ts';
 
 type Files = ReadonlyMap<string, Buffer>;

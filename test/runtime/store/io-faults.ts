@@ -15,8 +15,8 @@ import {
 import { join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
 import { logKey } from '../../../machines/cluster/consensus/log.ts';
+import { openLevelStore } from '../../../runtime/district/store/district-store.ts';
 import { resolvePackagePath } from '../../../runtime/files/installation.ts';
-import { openLevelStore } from '../../../runtime/store/store-opening.ts';
 import { type Line, TracedOpener } from './traced-opener.ts';
 
 export const SCENARIOS = ['used', 'new', 'corrupt'] as const;

@@ -16,9 +16,9 @@ import { ClassicLevel } from 'classic-level';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { type Batch, emptyStoredState, type Store } from '../../../actors/io/storage.ts';
 import { LOG_END, logKey } from '../../../machines/cluster/consensus/log.ts';
+import { openLevelStore } from '../../../runtime/district/store/district-store.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { decodeRecord, encodeRecord } from '../../../runtime/store/checksummed-record.ts';
-import { openLevelStore } from '../../../runtime/store/store-opening.ts';
 import { removeFolder } from '../../remove-folder.ts';
 
 let folder: string;

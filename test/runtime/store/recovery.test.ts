@@ -7,10 +7,10 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { emptyStoredState, type Store } from '../../../actors/io/storage.ts';
 import { logKey } from '../../../machines/cluster/consensus/log.ts';
 import { lan } from '../../../protocol/cluster/timing.ts';
+import { openLevelStore } from '../../../runtime/district/store/district-store.ts';
 import { buildRecoveredStore } from '../../../runtime/district/store/new-cluster.ts';
 import { recoverStore } from '../../../runtime/district/store/recovery.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
-import { openLevelStore } from '../../../runtime/store/store-opening.ts';
 import { voter } from '../../machines/cluster/consensus/replica-fixtures.ts';
 import { removeFolder } from '../../remove-folder.ts';
 

@@ -18,12 +18,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { logKey } from '../../../machines/cluster/consensus/log.ts';
+import { withExistingStore } from '../../../runtime/district/store/existing-store.ts';
 import { recoverStore } from '../../../runtime/district/store/recovery.ts';
 import { moveCorruptStore } from '../../../runtime/store/corrupt-store.ts';
-import { withExistingStore } from '../../../runtime/store/existing-store.ts';
 import { nameKeptFolder } from '../../../runtime/store/kept-files.ts';
 import { parseConfirmed } from '../../../runtime/store/last-confirmed.ts';
-import { type DirectoryStore, openLevelStore } from '../../../runtime/store/store-opening.ts';
+import type { DirectoryStore } from '../../../runtime/store/store-opening.ts';
+import { openStoreDirectory } from '../../../runtime/store/store-opening.ts';
 import { removeFolder } from '../../remove-folder.ts';
 
 let folder: string;
@@ -39,12 +40,12 @@ afterEach(() => {
 
 const entry = { term: 1, command: { kind: 'term.open', leader: 'n1' } };
 const readStore = async (directory = data) => {
-  const store = await openLevelStore(directory, () => {});
+  const store = await openStoreDirectory(directory, () => {});
   await store.close();
   return store;
 };
 const createStore = async () => {
-  const store = await openLevelStore(data, () => {});
+  const store = await openStoreDirectory(data, () => {});
   const batch = { puts: [{ key: logKey(1), value: entry }], removes: [] };
   await new Promise<void>((resolve) => store.write(batch, resolve));
   await store.close();
@@ -52,7 +53,7 @@ const createStore = async () => {
   return readStore();
 };
 const open = async (directory = data) =>
-  (await openLevelStore(directory, () => {})) as DirectoryStore;
+  (await openStoreDirectory(directory, () => {})) as DirectoryStore;
 const isRepaired = async (store: DirectoryStore) => {
   const repaired = await store.repair(store.incarnation, () => true);
   await repaired?.close();
@@ -180,7 +181,7 @@ test.each<[string, () => unknown]>([
     await createStore();
     fault();
     const reports: string[] = [];
-    const store = (await openLevelStore(data, (message) =>
+    const store = (await openStoreDirectory(data, (message) =>
       reports.push(message),
     )) as DirectoryStore;
     renameSync(data, join(folder, 'elsewhere'));

@@ -2,7 +2,7 @@ import { cpSync, mkdtempDisposableSync, renameSync, rmSync, writeFileSync } from
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { openLevelStore } from '../../../runtime/store/store-opening.ts';
+import { openLevelStore } from '../../../runtime/district/store/district-store.ts';
 import { ORIGIN_FILE, openStoreOrigin } from '../../../runtime/store/store-origin.ts';
 
 const COMMIT = { index: 7, term: 2 };

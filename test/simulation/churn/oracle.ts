@@ -5,8 +5,8 @@
 import { lastIndexOf, lastTermOf } from '../../../machines/cluster/consensus/log.ts';
 import { votersOf } from '../../../machines/cluster/consensus/replica-state.ts';
 import type { Replica } from '../../../machines/district/state-machine.ts';
+import type { Fact } from '../../../protocol/cluster/event.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
-import type { Fact } from '../../../protocol/district/events/event.ts';
 import { watchSilentFaults } from './silent-faults.ts';
 import { isUp, type Member, replicaOf, type SimulatedMembers } from './simulated-members.ts';
 
@@ -184,7 +184,7 @@ export class Oracle {
   #onReset(member: Member): void {
     const replica = replicaOf(member);
     if (!replica) return;
-    const isMerge = member.handle?.currentNode.getSnapshot('migration' as 'merge')?.matches('yielding');
+    const isMerge = member.handle?.currentNode.getSnapshot('migration')?.matches('yielding');
     const isRetired = replica.state.retired?.some(({ store }) => store === replica.store);
     this.counts[isMerge ? 'merges' : isRetired ? 'retirements' : 'abandonments'] += 1;
     if (isMerge || isRetired || logEndOf(member) === 0 || this.#ended.has(member.cluster)) return;

@@ -2,11 +2,13 @@
  * Runs the members of an application's cluster in virtual time. Each is the real `startMember`, with
  * its departure, its restarts and its rules for rejoining, on a simulated clock, disk and network.
  */
+
+import type { MemberNode } from '../../../actors/node/member.ts';
 import type { Replica } from '../../../machines/district/state-machine.ts';
+import type { Fact } from '../../../protocol/cluster/event.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
-import type { Fact } from '../../../protocol/district/events/event.ts';
 import { startMember } from '../../../runtime/cluster-member/join-cluster.ts';
-import type { RunningNode } from '../../../runtime/host/node-host.ts';
+import type { NodeHandle } from '../../../runtime/host/node-host.ts';
 import { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
 import { createMemberHost, runMembers } from '../../../simulation/application/simulated-member.ts';
 import { createRandom } from '../../../simulation/district/random.ts';
@@ -48,7 +50,7 @@ export interface Member {
   leader: string | null;
   /** The last voter set in the member's log, which is also known after its exit. */
   lastVoters: readonly Voter[];
-  handle?: RunningNode;
+  handle?: NodeHandle<MemberNode>;
 }
 
 export const isUp = ({ status }: Member): boolean => status === 'running' || status === 'stopping';

@@ -4,7 +4,8 @@
  * violates.
  */
 import { describe, expect, test } from 'vitest';
-import { type Store, volatileStore } from '../../../actors/io/storage.ts';
+import type { Store } from '../../../actors/district/io/store.ts';
+import { volatileStore } from '../../../actors/io/storage.ts';
 import {
   type ConformanceReport,
   runConformanceTest,

@@ -1,5 +1,5 @@
 /** A simulated district in which a test gives orders and watches lamps and alarms. */
-import type { CommandOutcome } from '../../../actors/requests/command-submitter.ts';
+import type { CommandOutcome } from '../../../actors/district/node/command-submitter.ts';
 import { initialState } from '../../../machines/district/replicated-state/apply-command.ts';
 import type { Replica } from '../../../machines/district/state-machine.ts';
 import { applyAlarmChange, type DistrictAlarm } from '../../../protocol/alarms.ts';

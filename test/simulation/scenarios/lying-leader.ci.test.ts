@@ -1,6 +1,9 @@
 /** Tests what a cabinet follows while its leader commits commands that no valid key has signed. */
 import { expect, test } from 'vitest';
-import { listSignedCommands, signCommand } from '../../../actors/wire/command-signature.ts';
+import {
+  listSignedCommands,
+  signCommand,
+} from '../../../actors/district/wire/command-signature.ts';
 import { operatorTools } from '../../../cli/options/simulated-operator-tools.ts';
 import type { Context as Orders } from '../../../machines/district/orders/orders.ts';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';

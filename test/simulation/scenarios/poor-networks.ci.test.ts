@@ -2,7 +2,7 @@
  * Tests that a district keeps a working leader on slow and half-broken networks.
  */
 import { expect, test } from 'vitest';
-import type { CommandOutcome } from '../../../actors/requests/command-submitter.ts';
+import type { CommandOutcome } from '../../../actors/district/node/command-submitter.ts';
 import { applyAlarmChange, type DistrictAlarm } from '../../../protocol/alarms.ts';
 import { createSimulation } from '../../../simulation/district/simulation.ts';
 

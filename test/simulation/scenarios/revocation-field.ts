@@ -2,7 +2,7 @@
  * A simulated district with a key for each board and person. During every incident, the key of the
  * last operator is revoked at one node, while a thief keeps using it at others.
  */
-import { listSignedCommands } from '../../../actors/wire/command-signature.ts';
+import { listSignedCommands } from '../../../actors/district/wire/command-signature.ts';
 import { operatorTools } from '../../../cli/options/simulated-operator-tools.ts';
 import type { MessageAuthenticator } from '../../../protocol/cluster/message-authentication.ts';
 import type { JournalLine } from '../../../protocol/district/journal/journal.ts';

@@ -100,7 +100,7 @@ test.each([
     'refused is final',
     'a command that timed out is reported as refused',
     {
-      file: 'actors/requests/command-submitter.ts',
+      file: 'actors/district/node/command-submitter.ts',
       replace: 'open.size > 0',
       by: 'open.size < 0',
     },

@@ -4,8 +4,8 @@
  * the cluster.
  */
 import { expect, test } from 'vitest';
+import type { Store } from '../../../actors/district/io/store.ts';
 import { createNode, type GreenwaveNode } from '../../../actors/district/node/node.ts';
-import type { Store } from '../../../actors/io/storage.ts';
 import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';
 import { leaderOf } from '../../../simulation/scenarios/workload.ts';
 

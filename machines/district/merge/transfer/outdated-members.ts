@@ -4,8 +4,7 @@
  */
 
 import { isOutdatedNode } from '../../../../protocol/cluster/required-features.ts';
-import { VACANT } from '../../../../protocol/cluster/roster.ts';
-import { listOutdatedNodes } from '../../../../protocol/district/log/features.ts';
+import { listOutdatedNodes, VACANT } from '../../../../protocol/cluster/roster.ts';
 import type { MergedMember, State } from '../../../../protocol/district/log/log-commands.ts';
 import { isFile, toValues, type Value } from '../../registers/register-values.ts';
 

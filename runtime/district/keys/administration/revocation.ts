@@ -2,7 +2,7 @@
  * Decides what a revocation keeps, and signs it. A revocation can be narrowed by a later one but
  * never widened, so the operator must decide what it keeps of the key's commands and grants.
  */
-import { listSignedCommands } from '../../../../actors/wire/command-signature.ts';
+import { listSignedCommands } from '../../../../actors/district/wire/command-signature.ts';
 import { readAudit } from '../../../../protocol/cluster/audit.ts';
 import type { Holder } from '../../../../protocol/cluster/key-records.ts';
 import { formatLogCommand } from '../../../../protocol/district/log/command-traits.ts';

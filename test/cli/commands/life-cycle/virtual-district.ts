@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { onTestFinished, vi } from 'vitest';
 import { realClock } from '../../../../actors/bus/clock.ts';
+import { toDistrictStore } from '../../../../actors/district/io/store.ts';
 import { createNode, type GreenwaveNode } from '../../../../actors/district/node/node.ts';
 import { readServedPreemption } from '../../../../actors/district/observability/served-preemption.ts';
 import { volatileStore } from '../../../../actors/io/storage.ts';
@@ -188,7 +189,7 @@ export class VirtualDistrict {
       retainStore(volatileStore({ id: `s${k}`, incarnation: 1 }), new Map());
     this.#stores.set(k, retained);
     // The store outlives its node, and so stands for one on disk.
-    const { isVolatile: _, ...store } = retained;
+    const { isVolatile: _, ...store } = toDistrictStore(retained);
     const lamps = lampsAt({ door: { path: cabinetSocket(district, `x${k}`) } });
     const transport = this.network.transport(id);
     const node = createNode(

@@ -32,7 +32,7 @@ export const createWatchedNode = () => {
     get alarms() {
       return alarms.active;
     },
-    driverLacksFlash: false,
+    driverLacksFlash: () => false,
     readRoster: () => undefined,
     readQuorum: () => undefined,
     readPlans: () => undefined,

@@ -421,9 +421,9 @@ export const watcherCases: Readonly<Record<keyof typeof nodeWatchers, readonly C
     [
       'reports an old driver only during a flash order',
       [
-        ...[view({ driverLacksFlash: true }), ready, 1_000],
+        ...[view({ driverLacksFlash: () => true }), ready, 1_000],
         { type: 'orders.changed', orders: [flash] },
-        ...[1_000, view({ driverLacksFlash: false }), ready],
+        ...[1_000, view({ driverLacksFlash: () => false }), ready],
       ],
       '1 +driverTooOld x1, 2 -driverTooOld x1',
     ],

@@ -5,15 +5,15 @@
  */
 
 import type { OpenLamps } from '../../../../actors/district/io/lamps.ts';
+import type { Store } from '../../../../actors/district/io/store.ts';
 import { createNode, type GreenwaveNode } from '../../../../actors/district/node/node.ts';
-import type { Store } from '../../../../actors/io/storage.ts';
 import type { CommandRecord } from '../../../../cabinet/command-record.ts';
 import { type DescriptionSource, loadDescription } from '../../../../cabinet/description-loader.ts';
 import { createDriver, type Driver } from '../../../../cabinet/driver.ts';
 import { memoryLatch } from '../../../../cabinet/latch.ts';
 import type { AgreedDescription } from '../../../../machines/district/description/description-choice.ts';
-import { toStartupPuts } from '../../../../machines/district/description/startup-status.ts';
 import type { Replica } from '../../../../machines/district/state-machine.ts';
+import { toStartupPuts } from '../../../../machines/stored-state.ts';
 import {
   DRIVER_COMMANDS,
   DRIVER_FEATURES,

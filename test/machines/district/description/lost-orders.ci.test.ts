@@ -1,7 +1,7 @@
 /** Tests cabinets that may have lost an order, with real nodes and lamp drivers in virtual time. */
 import { describe, expect, test } from 'vitest';
-import { readQuorumStatus } from '../../../../actors/node/roster-view.ts';
-import { signCommand } from '../../../../actors/wire/command-signature.ts';
+import { readQuorumStatus } from '../../../../actors/district/node/roster-view.ts';
+import { signCommand } from '../../../../actors/district/wire/command-signature.ts';
 import { SHARED_KEY } from '../../../../protocol/cluster/key-records.ts';
 import type { DistrictFile } from '../../../../protocol/district/district.ts';
 import type { Command } from '../../../../protocol/district/log/log-commands.ts';

@@ -1,6 +1,6 @@
 /** Tests clean stops, retirements and changes of nodes, on complete nodes in virtual time. */
 import { describe, expect, test } from 'vitest';
-import { readQuorumStatus } from '../../../../actors/node/roster-view.ts';
+import { readQuorumStatus } from '../../../../actors/district/node/roster-view.ts';
 import type { Replica } from '../../../../machines/district/state-machine.ts';
 import type { Command, State } from '../../../../protocol/district/log/log-commands.ts';
 import { buildRetireCommand, descriptionOf } from '../../../../protocol/district/log/roster.ts';

@@ -2,11 +2,13 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { Batch, Store } from '../../../../actors/io/storage.ts';
+import type { Store } from '../../../../actors/district/io/store.ts';
+import { toDistrictStore } from '../../../../actors/district/io/store.ts';
+import type { Batch } from '../../../../actors/io/storage.ts';
 import { LOG_END, logKey } from '../../../../machines/cluster/consensus/log.ts';
+import { openLevelStore } from '../../../../runtime/district/store/district-store.ts';
+import { readExistingStore } from '../../../../runtime/district/store/existing-store.ts';
 import { createStoreOpener } from '../../../../runtime/incarnations.ts';
-import { readExistingStore } from '../../../../runtime/store/existing-store.ts';
-import { openLevelStore } from '../../../../runtime/store/store-opening.ts';
 import { temporaryFolder } from '../../../cabinet/quick-district.ts';
 
 const write = (store: Store, puts: Batch['puts'], removes: Batch['removes'] = []) =>
@@ -43,7 +45,7 @@ test.each([
 
 test('a node without a data directory keeps its vote and log when its description changes', async () => {
   const open = createStoreOpener(undefined, () => {});
-  const store = await open();
+  const store = toDistrictStore(await open());
   const vote = { term: 3, votedFor: 'n2' };
   const entries = [1, 2, 3].map((index) =>
     entry(index, { kind: 'term.open', leader: `n${index}` }),

@@ -2,9 +2,9 @@
  * Completes the audit data of a received command. The sender states the user and the gateway, but
  * the key and the time come from the receiving node, so that a sender cannot forge them.
  */
-import { MAIN_KEY_NAME, readAudit } from '../../protocol/cluster/audit.ts';
-import type { Authorship } from '../../protocol/cluster/message-authentication.ts';
-import type { Command } from '../../protocol/district/log/log-commands.ts';
+import { MAIN_KEY_NAME, readAudit } from '../../../protocol/cluster/audit.ts';
+import type { Authorship } from '../../../protocol/cluster/message-authentication.ts';
+import type { Command } from '../../../protocol/district/log/log-commands.ts';
 import { readSignature } from './command-signature.ts';
 
 interface Receipt {

@@ -1,8 +1,8 @@
 /** What a cabinet stores about the commands that it follows (`actors/district/command-verification/`). */
 
-import type { Intersection } from '../protocol/district/district.ts';
-import type { Command } from '../protocol/district/log/log-commands.ts';
-import type { Order } from '../protocol/district/log/operator-orders.ts';
+import type { Intersection } from '../../../protocol/district/district.ts';
+import type { Command } from '../../../protocol/district/log/log-commands.ts';
+import type { Order } from '../../../protocol/district/log/operator-orders.ts';
 
 /** An order or a description that a cabinet follows. */
 export interface FollowedValue {

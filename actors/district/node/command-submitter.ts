@@ -7,17 +7,17 @@
  * appends the command only once.
  */
 
-import { requestIdOf } from '../../protocol/cluster/log-commands.ts';
-import type { Emitted } from '../../protocol/district/events/event.ts';
-import type { AppendRequest } from '../../protocol/district/events/requests.ts';
-import type { Command } from '../../protocol/district/log/log-commands.ts';
-import type { Clock } from '../bus/clock.ts';
+import { requestIdOf } from '../../../protocol/cluster/log-commands.ts';
+import type { Emitted } from '../../../protocol/district/events/event.ts';
+import type { AppendRequest } from '../../../protocol/district/events/requests.ts';
+import type { Command } from '../../../protocol/district/log/log-commands.ts';
+import type { Clock } from '../../bus/clock.ts';
+import { COMMIT_TIMEOUT_MS } from '../../requests/request-client.ts';
 
 const RETRY_INTERVAL_MS = 1_000;
 /** The interval doubles up to this limit while earlier proposals may still be under way. */
 const RETRY_INTERVAL_MS_MAX = 4_000;
-/** How long a command is retried. */
-export const COMMIT_TIMEOUT_MS = 20_000;
+
 /** Precedes the last transient rejection, which names only what one node saw at that moment. */
 const NOT_ACCEPTED =
   `no leader accepted the command within ${COMMIT_TIMEOUT_MS / 1000} s; check the network and that ` +

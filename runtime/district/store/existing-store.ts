@@ -1,13 +1,15 @@
 /** Gives an operator's command the store of a stopped node. Reading it changes nothing. */
-import type { Batch } from '../../actors/io/storage.ts';
-import type { Stored } from '../../machines/stored-state.ts';
-import { OperatorError } from '../files/operator-error.ts';
-import { loadLevel } from './level-module.ts';
-import { openStore } from './level-store.ts';
-import { CorruptError, describeStoreError } from './store-errors.ts';
-import { isAbsent } from './store-files.ts';
-import { type IntactStore, inspectStore, mayHoldStore } from './store-inspection.ts';
-import { StoreLock } from './store-lock.ts';
+
+import type { Batch } from '../../../actors/io/storage.ts';
+import type { Stored } from '../../../machines/district/stored-state.ts';
+import { OperatorError } from '../../files/operator-error.ts';
+import { loadLevel } from '../../store/level-module.ts';
+import { openStore } from '../../store/level-store.ts';
+import { CorruptError, describeStoreError } from '../../store/store-errors.ts';
+import { isAbsent } from '../../store/store-files.ts';
+import { type IntactStore, inspectStore, mayHoldStore } from '../../store/store-inspection.ts';
+import { StoreLock } from '../../store/store-lock.ts';
+import { findUnknown } from './district-store.ts';
 
 export interface StoredState {
   readonly id: string;
@@ -38,13 +40,14 @@ export const withExistingStore = async <T>(
   const lock = new StoreLock(directory);
   const release = lock.hold();
   try {
-    const found = await inspectStore(lock).catch(explain);
+    const found = await inspectStore(lock, findUnknown).catch(explain);
     if ('corruption' in found) return explain(new CorruptError(found.corruption));
     const { meta, recovered } = found.contents;
     if (!meta) throw missing;
     return await job({
       id: meta.id,
-      recovered,
+      // `findUnknown` has found the log to be a district's.
+      recovered: recovered as Stored,
       reset: (puts) => resetStore(lock, found, puts).catch(explain),
     });
   } finally {

@@ -3,9 +3,9 @@
  * old, so it bypasses the command's own replica, which follows only a leader.
  */
 
-import { serialiseState } from '../../machines/district/state-machine.ts';
-import { CHUNK_CHARS_MAX } from '../../protocol/cluster/consensus-messages.ts';
-import type { BusEvent } from '../../protocol/district/events/event.ts';
+import { serialiseState } from '../../../machines/district/state-machine.ts';
+import { CHUNK_CHARS_MAX } from '../../../protocol/cluster/consensus-messages.ts';
+import type { BusEvent } from '../../../protocol/district/events/event.ts';
 import type { NodeWiring } from './node-wiring.ts';
 import { readRosterView } from './roster-view.ts';
 

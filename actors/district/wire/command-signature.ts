@@ -9,11 +9,14 @@
  * A key rotation voids no signature: the certificate in an old command never shows its renewals.
  */
 
-import { certifiedKeyOf, SHARED_KEY } from '../../protocol/cluster/key-records.ts';
-import type { MessageAuthenticator } from '../../protocol/cluster/message-authentication.ts';
-import { canonicalJson } from '../../protocol/digest.ts';
-import { signatureRuleOf } from '../../protocol/district/log/command-traits.ts';
-import type { Command, CommandRecord, State } from '../../protocol/district/log/log-commands.ts';
+import { certifiedKeyOf, SHARED_KEY } from '../../../protocol/cluster/key-records.ts';
+import type { MessageAuthenticator } from '../../../protocol/cluster/message-authentication.ts';
+import { canonicalJson } from '../../../protocol/digest.ts';
+import {
+  findLimitViolation,
+  signatureRuleOf,
+} from '../../../protocol/district/log/command-traits.ts';
+import type { Command, CommandRecord, State } from '../../../protocol/district/log/log-commands.ts';
 
 /** Maximum length of a signature or a certificate. */
 const SIGNATURE_CHARS_MAX = 8192;
@@ -81,9 +84,7 @@ export const isAuthorised = (command: Command, seal: MessageAuthenticator): bool
   const { proof = '', grant } = signatureOf(command);
   const signer = seal.verifySigner?.(toSignedText(command), proof, grant, { isStored: true });
   if (!signer) return false;
-  return (
-    !signer.limits || (!!seal.objection && seal.objection(signer.limits, command) === undefined)
-  );
+  return !signer.limits || findLimitViolation(signer.limits, command) === undefined;
 };
 
 export interface SignedCommand {

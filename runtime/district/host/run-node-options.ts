@@ -1,16 +1,18 @@
-/** The options of `runNode`, which the parts of a host share. */
-import type { Clock } from '../../actors/bus/clock.ts';
-import type { OpenLamps } from '../../actors/district/io/lamps.ts';
-import type { OpenSensors } from '../../actors/district/io/sensors.ts';
-import type { GreenwaveNode, NodeOptions } from '../../actors/district/node/node.ts';
-import type { Store } from '../../actors/io/storage.ts';
-import type { JournalLine } from '../../protocol/district/journal/journal.ts';
-import type { District } from '../../protocol/district/resolved-district.ts';
-import type { Transport } from '../../transport/transport.ts';
-import type { KeyOptions } from '../keys/keyring.ts';
+/** The options of `runNode`. */
+
+import type { Clock } from '../../../actors/bus/clock.ts';
+import type { OpenLamps } from '../../../actors/district/io/lamps.ts';
+import type { OpenSensors } from '../../../actors/district/io/sensors.ts';
+import type { Store } from '../../../actors/district/io/store.ts';
+import type { GreenwaveNode, NodeOptions } from '../../../actors/district/node/node.ts';
+import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
+import type { District } from '../../../protocol/district/resolved-district.ts';
+import type { Transport } from '../../../transport/transport.ts';
+import type { ConnectionOptions, ExitReason, NodeHandle } from '../../host/node-host.ts';
+import type { KeyOptions } from '../../keys/keyring.ts';
 
 /** Options for {@link runNode}. The defaults match those of `greenwave node`. */
-export interface RunNodeOptions extends KeyOptions {
+export interface RunNodeOptions extends KeyOptions, ConnectionOptions {
   /** The district that the node belongs to. */
   readonly district: District;
   /** The path of the district file. If set, the node follows changes to its intersection there. */
@@ -26,18 +28,6 @@ export interface RunNodeOptions extends KeyOptions {
    * district has no other node, or if a technician has ended its wait.
    */
   readonly interface?: string;
-  /**
-   * The multicast time to live: the number of routers that a packet may cross, plus one. Defaults
-   * to 1.
-   */
-  readonly ttl?: number;
-  /**
-   * Seed peers for a network without multicast, each an IPv4 address or a DNS name with an optional
-   * `:PORT`. One reachable seed is enough. Every node of the district then needs this option.
-   */
-  readonly peers?: readonly string[] | undefined;
-  /** The first TCP port to try. Defaults to the district's `discovery.tcpPort`. */
-  readonly tcpPort?: number;
   /**
    * The directory of the node's store. Defaults to one for this district and node in the user's state
    * directory. With `false`, the node loses its state when the process exits, and rejoins as a new voter.
@@ -89,15 +79,5 @@ export interface RunNodeOptions extends KeyOptions {
   readonly inspect?: string;
 }
 
-/** Describes why a node exited without being stopped. */
-export interface ExitReason {
-  /**
-   * The category of the exit:
-   * - `failed`: the node failed.
-   * - `duplicate`: another node is using the same id.
-   * - `refused`: the store, the network, a key or the lamp driver cannot be used.
-   */
-  readonly why: 'failed' | 'duplicate' | 'refused';
-  /** A human-readable explanation of why the node exited. */
-  readonly reason: string;
-}
+/** A handle to a node from `runNode` or `joinCluster`. It stays valid across incarnations. */
+export type RunningNode = NodeHandle<GreenwaveNode>;
