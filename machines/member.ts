@@ -14,6 +14,7 @@ import { createReplicaMachine } from './cluster/consensus/replica.ts';
 import { findLastUnappliedIndex, replayStoredLog } from './cluster/consensus/stored-log.ts';
 import { timekeeperMachine } from './cluster/consensus/timekeeper.ts';
 import { keysMachine } from './cluster/keys/keys.ts';
+import { baseInput, type MemberInput } from './cluster/member/member-input.ts';
 import { memberStateMachine } from './cluster/member/state-machine.ts';
 import { detectorMachine } from './cluster/membership/detector.ts';
 import { createEnrolmentMachine } from './cluster/membership/enrolment.ts';
@@ -22,7 +23,6 @@ import { membershipMachine } from './cluster/membership/membership.ts';
 import { migrationMachine } from './cluster/merge/migration.ts';
 import type { StateMachine } from './cluster/state-machine.ts';
 import { createDurableVoters, UNATTENDED_VOTERS } from './cluster/voter-policy.ts';
-import { baseInput, type MemberInput } from './member-input.ts';
 import { child, createSupervisor, type MachinesOf, machinesOf } from './supervisor.ts';
 
 /** With `founders`, the log is the only copy of a replicated actor's state. */

@@ -12,7 +12,10 @@ import { NODE_FEATURES } from '../protocol/district/log/features.ts';
 import { followsPlan } from '../protocol/district/queries.ts';
 import type { AnyWatcher } from './cluster/alarms/watcher.ts';
 import { findStoredEnd } from './cluster/consensus/stored-log.ts';
+import { baseInput } from './cluster/member/member-input.ts';
+import { hasLog } from './cluster/member/stored-state.ts';
 import { districtWatchers } from './district/alarms/watchers.ts';
+import { replicaMachine } from './district/consensus/replica.ts';
 import { descriptionMachine } from './district/description/description.ts';
 import { enrolmentMachine } from './district/description/enrolment.ts';
 import { reloadMachine } from './district/description/reload.ts';
@@ -23,18 +26,16 @@ import {
   isUnusedStore,
   withholdsFile,
 } from './district/description/startup-status.ts';
+import type { NodeInput } from './district/input/node-input.ts';
+import { intersectionInput, storedStateInput } from './district/input/node-input.ts';
 import { findOrdersAhead } from './district/merge/carried.ts';
 import { mergeMachine } from './district/merge/merge.ts';
-import type { NodeInput } from './district/node-input.ts';
-import { intersectionInput, storedStateInput } from './district/node-input.ts';
 import { callsMachine } from './district/orders/calls.ts';
 import { ordersMachine } from './district/orders/orders.ts';
 import { recoverOrders } from './district/orders/stored-orders.ts';
 import { replayLog } from './district/replicated-state/log-replay.ts';
-import { replicaMachine } from './district/replicated-state/replica.ts';
 import { timebaseMachine } from './district/time-base/timebase.ts';
 import { clusterChildren, enrolmentInput, replicaInput } from './member.ts';
-import { baseInput } from './member-input.ts';
 import { coordinationMachine } from './signals/coordination/coordination.ts';
 import { scheduleWatcher } from './signals/coordination/schedule-watcher.ts';
 import { recoverStoredPlan } from './signals/coordination/stored-plan.ts';
@@ -47,7 +48,6 @@ import { witnessMachine } from './signals/shared-intersection/witness.ts';
 import { modeMachine } from './signals/signal-control/mode.ts';
 import { phasesMachine } from './signals/signal-control/phases.ts';
 import { arrivalsMachine } from './signals/vehicle-detection/arrivals.ts';
-import { hasLog } from './stored-state.ts';
 import {
   createMissingEffect,
   createSupervisor,

@@ -12,7 +12,7 @@ import {
   setup,
 } from 'xstate';
 import type { BusEvent } from '../protocol/cluster/event.ts';
-import type { MemberInput } from './member-input.ts';
+import type { MemberInput } from './cluster/member/member-input.ts';
 
 export type ChildMachines = Readonly<Record<string, AnyStateMachine>>;
 

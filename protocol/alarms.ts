@@ -6,7 +6,6 @@
  * An alarm is identified by the node that raised it, its kind and its subject. If a node fails,
  * several peers each raise an alarm, because none of them can know whether the others have done so.
  */
-import { differOnlyInFigures } from './alarm-reasons.ts';
 import { digestOf } from './digest.ts';
 import { type Static, Type } from './schema.ts';
 
@@ -81,6 +80,16 @@ export const createCause = (cause: string, details: unknown): Cause => ({
 
 /** The cause of every alarm that a node's process reports, such as the error of a file. */
 export const HOST_CAUSE = 'reportedByHost';
+
+/** A number with its optional unit of time. Digits in an id or an address are not matched. */
+const FIGURE = /(?<![\w.:-])\d+(?:\.\d+)?(?![\w-]|[.:]\d)(?: (?:ms|s|min|h|d)\b)?/g;
+
+/**
+ * Compares the reasons of alarms that have no code for their cause: those in old journals, and
+ * those that an application raises through `node.alarms`.
+ */
+const differOnlyInFigures = (reason = '', other = ''): boolean =>
+  reason.replace(FIGURE, '') === other.replace(FIGURE, '');
 
 /** True if two reports of one alarm differ at most in their measurements. */
 export const isSameCause = (one: Explanation, other: Explanation): boolean =>

@@ -30,7 +30,7 @@ const WRITERS = {
     'gateways/ntcip/virtual-controller/run-controller.ts',
   ],
   'the reports that a scenario requests from SUMO': ['studies/drive/results/results.ts'],
-  'keys, which only the commands for keys change': ['runtime/district/keys/', 'runtime/keys/'],
+  'keys, which only the commands for keys change': ['runtime/keys/'],
   'the state of a running program': [
     'cabinet/',
     'gateways/rsmp/gateway/',

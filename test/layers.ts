@@ -69,30 +69,16 @@ export const SIBLING_IMPORTS: Record<string, readonly string[]> = {
 export const PORTABLE_XSTATE_TOOLS =
   /^xstate-tools\/(?!test-generator\/command\/|inspector-client\/)/;
 
-/** The machines of the cluster layer, which must not depend on the traffic application. */
-export const CLUSTER_MACHINES = [
-  'machines/cluster/membership/membership.ts',
-  'machines/cluster/membership/detector.ts',
-  'machines/cluster/membership/peer.ts',
-  'machines/cluster/membership/genesis.ts',
-  'machines/cluster/consensus/election.ts',
-  'machines/cluster/consensus/progress.ts',
-  'machines/cluster/keys/keys.ts',
+/** The layers that the cluster and its users share. */
+export const SHARED_LAYERS = ['protocol', 'machines', 'transport', 'platform', 'actors', 'runtime'];
+
+/** The files that list the machines of a district's node, from all folders of `machines/`. */
+const MACHINE_LISTS = [
+  'machines/node.ts',
+  'machines/delivery-order.ts',
+  'machines/other-machines.ts',
 ];
 
-/** These files declare all events, log commands and permissions, also about traffic. */
-export const EVENT_SCHEMAS = [
-  'protocol/cluster/event.ts',
-  'protocol/cluster/key-records.ts',
-  'protocol/district/log/log-commands.ts',
-  'protocol/cluster/membership-messages.ts',
-  'protocol/cluster/messages.ts',
-  'protocol/cluster/requests.ts',
-];
-
-/**
- * What those machines may import, directly or through any file but `EVENT_SCHEMAS`. `timing.ts`
- * holds the cluster's timeouts.
- */
-export const CLUSTER_IMPORTS =
-  /^(machines\/(collections|cluster\/(consensus|keys|membership))\/|protocol\/(assert|digest|schema|typebox|cluster\/(timing|cluster-name|event|incarnation|key-records|log-commands|membership-messages|messages|reason-codes|requests|required-features|timing-change))\.ts$)/;
+/** True for a file about traffic. No other file of `SHARED_LAYERS` may import one, even for a type. */
+export const isTraffic = (path: string): boolean =>
+  /(^|\/)(district|signals|cabinet)\//.test(path) || MACHINE_LISTS.includes(path);

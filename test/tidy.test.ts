@@ -14,11 +14,10 @@ import { facts } from '../protocol/district/events/local-events.ts';
 import { messages } from '../protocol/district/events/messages.ts';
 import { findMachineFile } from '../xstate-tools/test-generator/command/machine-file.ts';
 import {
-  CLUSTER_IMPORTS,
-  CLUSTER_MACHINES,
-  EVENT_SCHEMAS,
+  isTraffic,
   LAYERS,
   PORTABLE_XSTATE_TOOLS,
+  SHARED_LAYERS,
   SIBLING_IMPORTS,
 } from './layers.ts';
 import { importsOf, ROOT, readFolder, readSource, type Source } from './source-text.ts';
@@ -79,23 +78,28 @@ describe('the layers', () => {
     expect(upwards.map(({ from, to }) => `${from} imports ${to}`)).toEqual([]);
   });
 
-  test.each(CLUSTER_MACHINES)('keep traffic logic out of %s', (machine) => {
-    const reached = new Set([machine]);
-    // A set also visits the elements that are added during the iteration.
-    for (const file of reached) {
-      if (EVENT_SCHEMAS.includes(file)) continue;
-      for (const { from, to, isLocal } of imports) if (from === file && isLocal) reached.add(to);
-    }
-    expect(reached.size).toBeGreaterThan(1);
-    expect([...reached].filter((file) => !CLUSTER_IMPORTS.test(file))).toEqual([]);
+  test('import a district, signals or a cabinet only from the folders of those', () => {
+    const own = imports.filter(
+      ({ folder, from }) => SHARED_LAYERS.includes(folder) && !isTraffic(from),
+    );
+    expect(own.map(({ from }) => from)).toContain('machines/cluster/consensus/election.ts');
+    expect(imports.filter(({ to }) => isTraffic(to)).length).toBeGreaterThan(1000);
+    const crossing = own.filter(({ to }) => isTraffic(to));
+    expect(crossing.map(({ from, to }) => `${from} imports ${to}`)).toEqual([]);
   });
 
-  test('let the cluster import no other machines', () => {
-    const outside = imports.filter(
-      ({ from, to }) =>
-        from.startsWith('machines/cluster/') && /^machines\/(?!cluster|collections)/.test(to),
-    );
-    expect(outside).toEqual([]);
+  test('give `greenwave/cluster` nothing about traffic, not even a type or a dynamic import', () => {
+    const reached = [
+      ...findLoaded(
+        'library/cluster.ts',
+        imports.filter(({ isLocal }) => isLocal),
+      ),
+    ];
+    expect(reached).toContain('machines/cluster/consensus/election.ts');
+    const isShared = (path: string) => SHARED_LAYERS.some((layer) => path.startsWith(`${layer}/`));
+    expect(reached.filter((path) => isTraffic(path) || !isShared(path))).toEqual([
+      'library/cluster.ts',
+    ]);
   });
 
   test('import `machines/signals/` from no other folder of machines, except in node.ts', () => {
@@ -105,15 +109,6 @@ describe('the layers', () => {
     expect(new Set(importers.map(({ from }) => from))).toEqual(new Set(['machines/node.ts']));
   });
 
-  test('load nothing of `machines/signals/` with `greenwave/cluster`', () => {
-    const loaded = findLoaded(
-      'library/cluster.ts',
-      imports.filter(({ isType, isDynamic }) => !isType && !isDynamic),
-    );
-    expect(loaded).toContain('machines/cluster/consensus/election.ts');
-    expect([...loaded].filter((file) => file.startsWith('machines/signals/'))).toEqual([]);
-  });
-
   test("load nothing of the replicated actor with a district's node", () => {
     const loaded = findLoaded(
       'cli/commands/node.ts',
@@ -121,13 +116,6 @@ describe('the layers', () => {
     );
     expect(loaded).toContain('machines/cluster/consensus/election.ts');
     expect([...loaded].filter((file) => file.includes('/replicated-actor/'))).toEqual([]);
-  });
-
-  test('keep simulations, studies and gateways out of `greenwave/cluster`', () => {
-    const folders = importsOf(readSource('library/cluster.ts', '')).map(
-      ({ to }) => to.split('/')[0],
-    );
-    expect(new Set(folders)).toEqual(new Set(['protocol', 'runtime']));
   });
 
   test('have exactly the declared imports between formats, and between gateways', () => {
@@ -316,8 +304,9 @@ describe('pure code', () => {
         // The test generator replaces `Math.random` while a user's machine runs.
         (path !== 'xstate-tools/test-generator/fake-globals.ts' && /\bMath\.random/.test(code)) ||
         (path !== 'xstate-tools/compiler/console-warning.ts' && /\bconsole\./.test(code)) ||
-        (path !== 'actors/bus/clock.ts' &&
-          /(?<![\w.])(performance\.|setTimeout\(|new Date\b)/.test(code)),
+        (path !== 'actors/bus/clock.ts' && /(?<![\w.])(performance\.|setTimeout\()/.test(code)) ||
+        // That file converts given times.
+        (path !== 'actors/district/time/local-time.ts' && /\bnew Date\b/.test(code)),
     );
     expect(found.map(({ path }) => path)).toEqual([]);
   });

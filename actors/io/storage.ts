@@ -11,7 +11,7 @@
  */
 import { fromCallback } from 'xstate';
 import type { LogPosition } from '../../machines/cluster/consensus/log.ts';
-import type { Stored } from '../../machines/stored-state.ts';
+import type { Stored } from '../../machines/cluster/member/stored-state.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
 import type { Deliver } from '../bus/bus.ts';
 import type { Clock } from '../bus/clock.ts';

@@ -4,8 +4,8 @@
  */
 
 import type { MemberView } from '../../machines/cluster/alarms/watcher.ts';
+import type { MemberStored } from '../../machines/cluster/member/member-input.ts';
 import type { StateMachine } from '../../machines/cluster/state-machine.ts';
-import type { MemberStored } from '../../machines/member-input.ts';
 import { ConfigError, type Problem } from '../../protocol/assert.ts';
 import { PROTOCOL_VERSION } from '../../protocol/cluster/codec.ts';
 import { ALL } from '../../protocol/cluster/requests.ts';

@@ -4,12 +4,12 @@
  */
 
 import { type Actor, createActor } from 'xstate';
+import type { Stored } from '../../machines/cluster/member/stored-state.ts';
 import {
   type IncarnationsEvent,
   incarnationsMachine,
   type RestartCause,
 } from '../../machines/incarnations.ts';
-import type { Stored } from '../../machines/stored-state.ts';
 import { assert } from '../../protocol/assert.ts';
 import type { Clock } from '../bus/clock.ts';
 import type { Store } from '../io/storage.ts';

@@ -2,6 +2,9 @@
 
 import type { SnapshotFrom } from 'xstate';
 import { clusterWatchers } from '../../machines/cluster/alarms/watchers.ts';
+import { lastIndexOf, lastTermOf } from '../../machines/cluster/consensus/log.ts';
+import type { Replica } from '../../machines/cluster/consensus/replica-state.ts';
+import { votersOf } from '../../machines/cluster/consensus/replica-state.ts';
 import { memberStateMachine } from '../../machines/cluster/member/state-machine.ts';
 import { memberMachine, memberMachines } from '../../machines/member.ts';
 import { clusterAlarms } from '../../protocol/cluster/alarm-rules.ts';
@@ -10,6 +13,7 @@ import type { State } from '../../protocol/cluster/log-commands.ts';
 import { type Message, messages } from '../../protocol/cluster/messages.ts';
 import { REQUIRED_FEATURES } from '../../protocol/cluster/required-features.ts';
 import { AlarmTracker } from '../alarm-list/alarm-tracker.ts';
+import type { Store } from '../io/storage.ts';
 import { RequestClient } from '../requests/request-client.ts';
 import { CLUSTER_SENDER_RULES } from '../wire/sender-rules.ts';
 import type { ReadingOf } from './assembly.ts';
@@ -21,7 +25,6 @@ import {
   resolveOptions,
 } from './assembly.ts';
 import type { ClusterNode, ClusterNodeOptions } from './cluster-node.ts';
-import { createLogDescriber } from './log-description.ts';
 import { createLifecycle, reportFailures, watchForRestart } from './node-lifecycle.ts';
 import { Wiring } from './wiring.ts';
 
@@ -97,3 +100,31 @@ export const createMember = (
     watch: wiring.watch,
   };
 };
+
+const describeEnd = ({ log, base }: Replica) => {
+  const lastIndex = lastIndexOf(log);
+  // The founders of a cluster know its voters before their log has an entry.
+  const awaitsLog = lastIndex === 0 && base.state.voters.length === 0;
+  return { log: { lastIndex, lastTerm: lastTermOf(log) }, ...(awaitsLog && { awaitsLog }) };
+};
+
+/** Both the committed voters and the latest ones count, because either can elect a leader. */
+const isSoleVoter = (replica: Replica): boolean =>
+  [replica.state.voters, votersOf(replica).voters].every(
+    (voters) => voters.length === 1 && voters[0]?.store === replica.store,
+  );
+
+/**
+ * The members of an application's cluster describe their log when they announce themselves and when
+ * they leave. From that, the others tell whether their cluster is dead (`machines/cluster/member-lifecycle/rejoin.ts`).
+ */
+const createLogDescriber =
+  ({ isVolatile }: Store, getReplica: () => Replica | undefined) =>
+  (message: Message): Message => {
+    if (message.type !== 'membership.announce' && message.type !== 'membership.goodbye')
+      return message;
+    const replica = getReplica();
+    if (!replica) return message;
+    if (message.type === 'membership.announce') return { ...message, ...describeEnd(replica) };
+    return isVolatile && isSoleVoter(replica) ? { ...message, endsCluster: true } : message;
+  };

@@ -4,7 +4,7 @@
  */
 import { type AnyActorLogic, type AnyActorRef, type AnyStateMachine, createActor } from 'xstate';
 import { lastIndexOf } from '../../machines/cluster/consensus/log.ts';
-import type { MemberInput } from '../../machines/member-input.ts';
+import type { MemberInput } from '../../machines/cluster/member/member-input.ts';
 import type { ChildMachines } from '../../machines/supervisor.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import type { AnyMessage } from '../../protocol/cluster/messages.ts';

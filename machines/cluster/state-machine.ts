@@ -5,8 +5,8 @@
  * All functions are pure, and states and commands are immutable JSON.
  */
 import type { Command, CommandSchemas, Entry, State } from '../../protocol/cluster/log-commands.ts';
+import type { Log } from '../../protocol/cluster/stored-log.ts';
 import type { TSchema } from '../../protocol/schema.ts';
-import type { Log } from './consensus/log.ts';
 
 export interface StateMachine<S extends State = State, C extends Command = Command> {
   /** The commands that may be proposed. They include `clusterCommands`, possibly with more fields. */

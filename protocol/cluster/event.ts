@@ -4,7 +4,8 @@
  * (`messages.ts`), local events stay within a node (`local-events.ts`), and requests invoke a side
  * effect (`requests.ts`).
  *
- * In an event type, the prefix before the dot names a topic, not an owner. To find who emits an event, search for its whole type.
+ * In an event type, the prefix before the dot names a topic, not an owner. To find who emits an
+ * event, search for its whole type.
  */
 
 import type { Static, TSchema } from '../schema.ts';

@@ -1,6 +1,6 @@
 /**
- * Defines the cluster's local events (`facts`), which stay within a node. Each schema also provides the
- * TypeScript type. The journal reference is generated from the schemas and their comments.
+ * Defines the cluster's local events (`facts`), which stay within a node. Each schema also provides
+ * the TypeScript type. The journal reference is generated from the schemas and their comments.
  */
 import { count, type TProperties, Type } from '../schema.ts';
 import { addressFields, command, digest, milliseconds, text } from './event-fields.ts';

@@ -1,6 +1,6 @@
 /**
- * The limits of a district's files that are read whole. A streaming reader keeps its limits beside its code.
- * `tools/docs/limit-table.ts` generates the manual's table from both.
+ * The limits of a district's files that are read whole. A streaming reader keeps its limits beside
+ * its code. `tools/docs/limit-table.ts` generates the manual's table from both.
  */
 import {
   type JsonLimits,

@@ -1,6 +1,6 @@
 /**
- * Hosts a node inside an application's process, and passes on its events and its warnings. The node is a
- * member of the application's own cluster, or observes another one.
+ * Hosts a node inside an application's process, and passes on its events and its warnings. The node
+ * is a member of the application's own cluster, or observes another one.
  */
 import { type AnyActorRef, type InspectionEvent, type Observer, toObserver } from 'xstate';
 import type { ClusterNode } from '../../actors/node/cluster-node.ts';

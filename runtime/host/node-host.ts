@@ -1,7 +1,7 @@
 /**
- * Runs a node on a real host: its keys, its store, its sockets and its restarts. `runNode` adds the lamps,
- * the sensors and the local sockets of a cabinet, and `joinCluster` the events of an application.
- * Whatever both need belongs here.
+ * Runs a node on a real host: its keys, its store, its sockets and its restarts. `runNode` adds the
+ * lamps, the sensors and the local sockets of a cabinet, and `joinCluster` the events of an
+ * application. Whatever both need belongs here.
  */
 
 import { realClock } from '../../actors/bus/clock.ts';

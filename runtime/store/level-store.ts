@@ -6,7 +6,7 @@
  */
 import { randomBytes } from 'node:crypto';
 import type { Store } from '../../actors/io/storage.ts';
-import { toStartupPuts } from '../../machines/stored-state.ts';
+import { toStartupPuts } from '../../machines/cluster/member/stored-state.ts';
 import type { ClusterAlarmKind } from '../../protocol/cluster/alarm-rules.ts';
 import { nextIncarnation } from '../../protocol/cluster/incarnation.ts';
 import {

@@ -5,7 +5,7 @@
  * A release that stores something which its predecessors would misread, rather than fail to
  * recognise, must raise `format` in the store's `meta` record.
  */
-import type { Stored } from '../../machines/stored-state.ts';
+import type { Stored } from '../../machines/cluster/member/stored-state.ts';
 import { OperatorError } from '../files/operator-error.ts';
 
 /** The newest format that this release can read. A store without a number has format 1. */

@@ -5,7 +5,7 @@
  */
 import { type Batch, type Store, volatileStore } from '../../actors/io/storage.ts';
 import { LOG_END, logKey } from '../../machines/cluster/consensus/log.ts';
-import { type Stored, toStored } from '../../machines/stored-state.ts';
+import { type Stored, toStored } from '../../machines/cluster/member/stored-state.ts';
 import type { Entry } from '../../protocol/cluster/log-commands.ts';
 import type { StoredLog } from '../../protocol/cluster/stored-log.ts';
 import { newIncarnation, newStoreId } from './level-store.ts';

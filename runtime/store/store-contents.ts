@@ -1,6 +1,6 @@
 /** Verifies the records of a store, and assembles the state that its node starts with. */
 import { logKey } from '../../machines/cluster/consensus/log.ts';
-import { type Stored, toStored } from '../../machines/stored-state.ts';
+import { type Stored, toStored } from '../../machines/cluster/member/stored-state.ts';
 import type { Entry } from '../../protocol/cluster/log-commands.ts';
 import { decodeRecord, type StoredRecord } from './checksummed-record.ts';
 import type { Confirmed } from './last-confirmed.ts';

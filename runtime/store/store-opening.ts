@@ -14,8 +14,8 @@
  */
 import { statfs } from 'node:fs/promises';
 import { emptyStoredState, type Store, volatileStore } from '../../actors/io/storage.ts';
-import type { Stored } from '../../machines/stored-state.ts';
-import { hasLog, type StoredLoss } from '../../machines/stored-state.ts';
+import type { Stored } from '../../machines/cluster/member/stored-state.ts';
+import { hasLog, type StoredLoss } from '../../machines/cluster/member/stored-state.ts';
 import { isPrivateFolder, makePrivateFolder } from '../../platform/private-folder.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { moveCorruptStore } from './corrupt-store.ts';

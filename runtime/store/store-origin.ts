@@ -2,8 +2,9 @@
  * Keeps the file `ORIGIN` beside a store, which limits the harm of a restored backup. Raft assumes that
  * no voter forgets a vote or an entry, and a backup has forgotten both.
  *
- * - The file names the inode and the birth time of the store's file `CONFIRMED`. A copy has others, so
- *   it is recognised until it is adopted. A snapshot of a whole volume keeps both, and is not recognised.
+ * - The file names the inode and the birth time of the store's file `CONFIRMED`. A copy has others,
+ * so   it is recognised until it is adopted. A snapshot of a whole volume keeps both, and is not
+ * recognised.
  * - The file has the last commit index that the member knew, so that the member recognises a leader
  *   without those entries also after a restart.
  *

@@ -14,7 +14,7 @@
 
 import type { Batch, Store } from '../../actors/io/storage.ts';
 import type { SelectAdditions } from '../../actors/node/incarnations.ts';
-import type { Stored } from '../../machines/stored-state.ts';
+import type { Stored } from '../../machines/cluster/member/stored-state.ts';
 import { isRetained, type RetainedStore, recover } from './retained-store.ts';
 import { holdsHistory } from './store-opening.ts';
 import { ALL_KEYS } from './store-writer.ts';

@@ -2,9 +2,10 @@
  * The history that the invariant checker records for one cluster. Votes, leaders and committed
  * entries must never change, so they are retained for the whole run.
  */
-import type { Log } from '../../machines/cluster/consensus/log.ts';
+
 import type { Replica } from '../../machines/district/state-machine.ts';
 import type { Voter } from '../../protocol/cluster/log-commands.ts';
+import type { Log } from '../../protocol/cluster/stored-log.ts';
 
 /** The part of a running node's state that the invariant checker reads. */
 export interface ObservedNode {

@@ -10,7 +10,7 @@ import type { Store } from '../../actors/district/io/store.ts';
 import type { Batch, StoreOrigin } from '../../actors/io/storage.ts';
 import type { SelectAdditions } from '../../actors/node/incarnations.ts';
 import { LOG_END, type LogPosition, logKey } from '../../machines/cluster/consensus/log.ts';
-import { type Stored, toStored } from '../../machines/district/stored-state.ts';
+import { type Stored, toStored } from '../../machines/district/input/stored-state.ts';
 import { nextIncarnation } from '../../protocol/cluster/incarnation.ts';
 import type { Entry } from '../../protocol/district/log/log-commands.ts';
 import type { Random } from './random.ts';

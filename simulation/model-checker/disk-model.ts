@@ -5,7 +5,7 @@
  */
 import type { Batch } from '../../actors/io/storage.ts';
 import { LOG_END, logKey } from '../../machines/cluster/consensus/log.ts';
-import { type Stored, toStored } from '../../machines/district/stored-state.ts';
+import { type Stored, toStored } from '../../machines/district/input/stored-state.ts';
 import type { Entry } from '../../protocol/district/log/log-commands.ts';
 
 export type Disk = Readonly<Record<string, unknown>>;

@@ -1,6 +1,6 @@
 /** The parts of the real operator commands that a simulation cannot import, and is given instead. */
 import type { Batch } from '../../actors/io/storage.ts';
-import type { Stored } from '../../machines/district/stored-state.ts';
+import type { Stored } from '../../machines/district/input/stored-state.ts';
 import type { Voter } from '../../protocol/cluster/log-commands.ts';
 import type { MessageAuthenticator } from '../../protocol/cluster/message-authentication.ts';
 import type { Command, State } from '../../protocol/district/log/log-commands.ts';

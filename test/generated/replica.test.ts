@@ -5,7 +5,7 @@
  * event), the context changes, and the delays that start or end.
  */
 import { expect, test } from 'vitest';
-import { replicaMachine } from '../../machines/district/replicated-state/replica.ts';
+import { replicaMachine } from '../../machines/district/consensus/replica.ts';
 import { retold } from '../../xstate-tools/test-generator/table.ts';
 
 const timing = {

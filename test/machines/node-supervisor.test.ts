@@ -6,7 +6,7 @@
 import { describe, expect, expectTypeOf, test } from 'vitest';
 import { type AnyActorRef, createActor, fromCallback } from 'xstate';
 import { emptyStoredState } from '../../actors/io/storage.ts';
-import type { NodeInput } from '../../machines/district/node-input.ts';
+import type { NodeInput } from '../../machines/district/input/node-input.ts';
 import { nodeMachine, nodeMachines } from '../../machines/node.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';

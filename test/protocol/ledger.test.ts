@@ -1,3 +1,4 @@
+/** Tests whether a replicated actor's ledger continues an earlier one. */
 import { expect, test } from 'vitest';
 import { continuesLedger, type Ledger } from '../../protocol/cluster/replicated-actor.ts';
 

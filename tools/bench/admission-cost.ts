@@ -9,7 +9,7 @@ import { emptyStoredState } from '../../actors/io/storage.ts';
 import { Admission } from '../../actors/wire/admission.ts';
 import { FreshnessChallenge } from '../../actors/wire/freshness-challenge.ts';
 import { RejectionLog } from '../../actors/wire/rejection-log.ts';
-import type { NodeInput } from '../../machines/district/node-input.ts';
+import type { NodeInput } from '../../machines/district/input/node-input.ts';
 import { encode } from '../../protocol/cluster/codec.ts';
 import { discoveryDefault, lan } from '../../protocol/cluster/timing.ts';
 import type { Message } from '../../protocol/district/events/messages.ts';

@@ -7,8 +7,8 @@ import { type AnyActorRef, createActor, type EventObject, SimulatedClock } from 
 import { createQueue } from '../../actors/bus/bus.ts';
 import { electionMachine } from '../../machines/cluster/consensus/election.ts';
 import { applyLogWrite } from '../../machines/cluster/consensus/stored-log.ts';
+import { replicaMachine } from '../../machines/district/consensus/replica.ts';
 import { initialState } from '../../machines/district/replicated-state/apply-command.ts';
-import { replicaMachine } from '../../machines/district/replicated-state/replica.ts';
 import type { Write } from '../../protocol/cluster/requests.ts';
 import { lan } from '../../protocol/cluster/timing.ts';
 import type { Emitted } from '../../protocol/district/events/event.ts';

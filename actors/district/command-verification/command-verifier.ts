@@ -24,12 +24,12 @@ import { isSuperseded } from '../../../machines/cluster/consensus/stored-log.ts'
 import type { Findings } from '../../../machines/district/alarms/watcher.ts';
 import { isLampOrder, withOrders } from '../../../machines/district/commands/overrides.ts';
 import type { AgreedDescription } from '../../../machines/district/description/description-choice.ts';
+import type { Stored } from '../../../machines/district/input/stored-state.ts';
 import { findOrdersAhead } from '../../../machines/district/merge/carried.ts';
 import type { Followed } from '../../../machines/district/orders/followed-commands.ts';
 import { type Backlog, isStillInForce } from '../../../machines/district/orders/missed-orders.ts';
 import type { StoredOrders } from '../../../machines/district/orders/stored-orders.ts';
 import { replayLog } from '../../../machines/district/replicated-state/log-replay.ts';
-import type { Stored } from '../../../machines/district/stored-state.ts';
 import type { Write } from '../../../protocol/cluster/requests.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';

@@ -10,7 +10,7 @@
  * provide an in-process driver.
  */
 import { fromCallback } from 'xstate';
-import type { NodeInput } from '../../../machines/district/node-input.ts';
+import type { NodeInput } from '../../../machines/district/input/node-input.ts';
 import {
   type DriverFeature,
   describeMissingFeatures,

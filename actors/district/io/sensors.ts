@@ -8,7 +8,7 @@
  * safety check and must not depend on sensors.
  */
 import { fromCallback } from 'xstate';
-import type { NodeInput } from '../../../machines/district/node-input.ts';
+import type { NodeInput } from '../../../machines/district/input/node-input.ts';
 import type { SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { BusEvent } from '../../../protocol/district/events/event.ts';
 import type { Deliver } from '../node-bus.ts';

@@ -1,5 +1,5 @@
 /** The store of a district's node. */
-import type { Stored } from '../../../machines/district/stored-state.ts';
+import type { Stored } from '../../../machines/district/input/stored-state.ts';
 import type { Store as ClusterStore } from '../../io/storage.ts';
 
 /**

@@ -6,6 +6,7 @@
 import type { ActorRefFrom } from 'xstate';
 import { lastIndexOf, lastTermOf } from '../../../machines/cluster/consensus/log.ts';
 import { tentativeState } from '../../../machines/cluster/consensus/replica-state.ts';
+import { hasLog } from '../../../machines/cluster/member/stored-state.ts';
 import type { descriptionMachine } from '../../../machines/district/description/description.ts';
 import {
   type AgreedDescription,
@@ -21,7 +22,6 @@ import {
 import { pendingCarried } from '../../../machines/district/merge/carried.ts';
 import { saveCountdowns } from '../../../machines/district/orders/countdowns.ts';
 import { districtStateMachine } from '../../../machines/district/state-machine.ts';
-import { hasLog } from '../../../machines/stored-state.ts';
 import { assert } from '../../../protocol/assert.ts';
 import { canonicalJson, digestOf } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';

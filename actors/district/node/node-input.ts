@@ -1,6 +1,6 @@
 /** Derives the supervisor machine's input from a node's options and its recovered store. */
 
-import type { NodeInput } from '../../../machines/district/node-input.ts';
+import type { NodeInput } from '../../../machines/district/input/node-input.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { NODE_FEATURES } from '../../../protocol/district/log/features.ts';
 import {

@@ -1,7 +1,7 @@
 /**
- * Assembles a district's node from the cluster's parts and its own. The same code runs on a real host, in
- * simulation and in the browser, because the caller provides all I/O: transport, clock, store, lamps and
- * sensors.
+ * Assembles a district's node from the cluster's parts and its own. The same code runs on a real
+ * host, in simulation and in the browser, because the caller provides all I/O: transport, clock,
+ * store, lamps and sensors.
  */
 import { assertDeliveryOrder } from '../../../machines/delivery-order.ts';
 import { type NodeMachines, nodeMachines } from '../../../machines/node.ts';
@@ -25,9 +25,8 @@ import {
   type NodeWiring,
   type ResolvedNodeOptions,
 } from './node-wiring.ts';
-import { serveState } from './state-responder.ts';
 import { createStatusClient } from './status-client.ts';
-import { createStatusResponder } from './status-responder.ts';
+import { createStatusResponder, serveState } from './status-responder.ts';
 import { connectVerifier } from './verifier-wiring.ts';
 
 export type { GreenwaveNode, NodeOptions };
@@ -35,8 +34,8 @@ export type { GreenwaveNode, NodeOptions };
 assertDeliveryOrder(Object.keys(nodeMachines));
 
 /**
- * Creates a node, which does not run until `start` is called. Bus listeners run in registration order, so
- * the order of the calls here determines the order of journal lines.
+ * Creates a node, which does not run until `start` is called. Bus listeners run in registration
+ * order, so the order of the calls here determines the order of journal lines.
  *
  * @param machines The machines to run. Simulations pass compiled copies.
  * @throws A `ConfigError` that lists every problem with the options.

@@ -12,12 +12,12 @@
 import { type LogPosition, termAt } from '../../../machines/cluster/consensus/log.ts';
 import { identifyOrder, withSuspended } from '../../../machines/district/commands/overrides.ts';
 import type { AgreedDescription } from '../../../machines/district/description/description-choice.ts';
+import type { Stored } from '../../../machines/district/input/stored-state.ts';
 import { findOrdersAhead } from '../../../machines/district/merge/carried.ts';
 import { saveCountdowns } from '../../../machines/district/orders/countdowns.ts';
 import type { Followed } from '../../../machines/district/orders/followed-commands.ts';
 import type { Context as Orders } from '../../../machines/district/orders/orders.ts';
 import { pendingAdded, recoverOrders } from '../../../machines/district/orders/stored-orders.ts';
-import type { Stored } from '../../../machines/district/stored-state.ts';
 import type {
   SelectAdditions as SelectClusterAdditions,
   Succession,

@@ -1,6 +1,6 @@
 /**
- * A district's part in sending and receiving: it signs, stamps and verifies operator commands, votes on
- * the time of day, and answers for a retired node.
+ * A district's part in sending and receiving: it signs, stamps and verifies operator commands,
+ * votes on the time of day, and answers for a retired node.
  */
 import { encode } from '../../../protocol/cluster/codec.ts';
 import type { MessageAuthenticator } from '../../../protocol/cluster/message-authentication.ts';

@@ -6,7 +6,9 @@
  * what a node writes, however large the state is. Entries up to half of either limit remain, so that
  * a slightly lagging follower needs no snapshot.
  */
-import { countChars, entriesAfter, type Log } from './log.ts';
+
+import type { Log } from '../../../protocol/cluster/stored-log.ts';
+import { countChars, entriesAfter } from './log.ts';
 
 const ENTRIES_MAX = 256;
 /** The size limit is the larger of this length and a multiple of the previous snapshot's. */

@@ -5,7 +5,7 @@
  * share no code with what they check.
  */
 import { assert } from '../../../protocol/assert.ts';
-import type { Log } from './log.ts';
+import type { Log } from '../../../protocol/cluster/stored-log.ts';
 
 interface Replica {
   readonly term: number;

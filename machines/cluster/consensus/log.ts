@@ -2,14 +2,9 @@
  * The Raft log as immutable plain data: the entries that have not been compacted. Indices start at
  * 1 (Raft section 5.3). Index 0 with term 0 represents the cluster bootstrap.
  */
-import type { Command, Entry } from '../../../protocol/cluster/log-commands.ts';
 
-export interface Log<C extends Command = Command> {
-  /** Index and term of the entry that precedes the first retained entry. */
-  readonly offset: number;
-  readonly offsetTerm: number;
-  readonly entries: readonly Entry<C>[];
-}
+import type { Command, Entry } from '../../../protocol/cluster/log-commands.ts';
+import type { Log } from '../../../protocol/cluster/stored-log.ts';
 
 /** Identifies an entry: logs that share it are equal up to it (Raft's Log Matching property). */
 export interface LogPosition {

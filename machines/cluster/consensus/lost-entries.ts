@@ -33,8 +33,9 @@ import { type Replica, type Step, votersOf } from './replica-state.ts';
 const STALE_LEADERS_MAX = 16;
 
 /**
- * Returns the highest index that is known to be committed. A restart erases the commit index unless the
- * host records it, but a leader appends a voter change only after the previous one is committed.
+ * Returns the highest index that is known to be committed. A restart erases the commit index unless
+ * the host records it, but a leader appends a voter change only after the previous one is
+ * committed.
  */
 const findKnownCommit = ({ log, commit: current, storedCommit = 0 }: Replica): number => {
   const commit = Math.max(current, storedCommit);

@@ -24,12 +24,13 @@ import {
 import { NODE_OUTDATED } from '../../../protocol/cluster/refusal-codes.ts';
 import { ALL } from '../../../protocol/cluster/requests.ts';
 import { findMissingFeatures } from '../../../protocol/cluster/required-features.ts';
+import type { Log } from '../../../protocol/cluster/stored-log.ts';
 import { validateActiveContract } from '../../../protocol/cluster/timing-change.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import { lookUp, withKey } from '../../collections/immutable-map.ts';
 import { isAdmission } from '../commands/roster.ts';
 import { isRefusal, type Refusal, type StateMachine } from '../state-machine.ts';
-import { countChars, entriesAfter, type Log, lastIndexOf, termAt } from './log.ts';
+import { countChars, entriesAfter, lastIndexOf, termAt } from './log.ts';
 import {
   commitThrough,
   type Follower,

@@ -6,7 +6,7 @@
 import type { Emitted, InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import type { Command, State, Voter } from '../../../protocol/cluster/log-commands.ts';
 import { isKind } from '../../../protocol/cluster/log-commands.ts';
-import type { Snapshot } from '../../../protocol/cluster/stored-log.ts';
+import type { Log, Snapshot } from '../../../protocol/cluster/stored-log.ts';
 import type { Timing } from '../../../protocol/cluster/timing.ts';
 import { applyEntry, type StateMachine } from '../state-machine.ts';
 import { planCompaction } from './compaction.ts';
@@ -15,7 +15,6 @@ import {
   dropThrough,
   entriesAfter,
   LOG_END,
-  type Log,
   lastIndexOf,
   lastTermOf,
   lastVoterChangeOf,

@@ -7,7 +7,7 @@ import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/district/events/event.ts';
 import { orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
-import { type StoredLoss, toStartupPuts } from '../../stored-state.ts';
+import { type StoredLoss, toStartupPuts } from '../../cluster/member/stored-state.ts';
 import { isTimed } from '../commands/overrides.ts';
 import { keyOf } from '../orders/countdowns.ts';
 import { findAssignment, isConfirmedIn } from './description-choice.ts';

@@ -6,8 +6,8 @@
 import type { Write } from '../../../protocol/cluster/requests.ts';
 import type { StoredLog } from '../../../protocol/district/log/stored-log.ts';
 import type { StartupStatus } from '../../../protocol/district/status/startup-status.ts';
-import type { StartupRecord, StoredLoss } from '../../stored-state.ts';
-import { hasLog, LOSS_KEY, toStartupPuts } from '../../stored-state.ts';
+import type { StartupRecord, StoredLoss } from '../../cluster/member/stored-state.ts';
+import { hasLog, LOSS_KEY, toStartupPuts } from '../../cluster/member/stored-state.ts';
 import type { AgreedDescription } from './description-choice.ts';
 
 /** The statuses that follow from the store and the log. The verifier and the wait for a peer add the others. */

@@ -7,6 +7,7 @@ import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/distri
 import type { Message } from '../../../protocol/district/events/messages.ts';
 import type { StoredLog } from '../../../protocol/district/log/stored-log.ts';
 import { applyLogWrite } from '../../cluster/consensus/stored-log.ts';
+import { type StartupRecord, toStartupPuts } from '../../cluster/member/stored-state.ts';
 import type { Standing } from '../../cluster/merge/merge-direction.ts';
 import {
   buildBlockedEvents,
@@ -18,7 +19,6 @@ import {
   LEADERLESS,
   UNBLOCK_TIMER_ID,
 } from '../../cluster/merge/merge-direction.ts';
-import { type StartupRecord, toStartupPuts } from '../../stored-state.ts';
 import { mergesOf } from '../commands/merge-records.ts';
 import {
   applyStartupWrite,

@@ -5,6 +5,7 @@
 
 import { ROSTER_DIFFERS } from '../../../protocol/cluster/refusal-codes.ts';
 import { isOutdatedNode } from '../../../protocol/cluster/required-features.ts';
+import type { Log } from '../../../protocol/cluster/stored-log.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import { decodeCommand } from '../../../protocol/district/log/decoded-command.ts';
 import {
@@ -16,7 +17,7 @@ import type { Command, State } from '../../../protocol/district/log/log-commands
 import { ORDERS_CHANGED } from '../../../protocol/district/log/operator-orders.ts';
 import type { Origin } from '../../../protocol/district/log/registers.ts';
 import { findUnknownPlans } from '../../../protocol/district/plan-timetable.ts';
-import { type Log, lastIndexOf } from '../../cluster/consensus/log.ts';
+import { lastIndexOf } from '../../cluster/consensus/log.ts';
 import type { Leader, Refusal } from '../../cluster/state-machine.ts';
 import { findRosterDifferences } from '../commands/admission.ts';
 import { apply, validateCommand } from '../replicated-state/apply-command.ts';

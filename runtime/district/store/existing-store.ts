@@ -1,7 +1,7 @@
 /** Gives an operator's command the store of a stopped node. Reading it changes nothing. */
 
 import type { Batch } from '../../../actors/io/storage.ts';
-import type { Stored } from '../../../machines/district/stored-state.ts';
+import type { Stored } from '../../../machines/district/input/stored-state.ts';
 import { OperatorError } from '../../files/operator-error.ts';
 import { loadLevel } from '../../store/level-module.ts';
 import { openStore } from '../../store/level-store.ts';

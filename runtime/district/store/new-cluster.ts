@@ -11,17 +11,17 @@
  * inconsistently.
  */
 
+import { toStartupPuts } from '../../../machines/cluster/member/stored-state.ts';
 import {
   identifyOrder,
   isTimed,
   withSuspended,
 } from '../../../machines/district/commands/overrides.ts';
+import type { Stored } from '../../../machines/district/input/stored-state.ts';
 import { findOrdersAhead } from '../../../machines/district/merge/carried.ts';
 import { recoverState } from '../../../machines/district/merge/transfer/recovered-state.ts';
 import { apply } from '../../../machines/district/replicated-state/apply-command.ts';
 import { replayLog } from '../../../machines/district/replicated-state/log-replay.ts';
-import type { Stored } from '../../../machines/district/stored-state.ts';
-import { toStartupPuts } from '../../../machines/stored-state.ts';
 import { createClusterName, parseClusterRank } from '../../../protocol/cluster/cluster-name.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import type { State } from '../../../protocol/district/log/log-commands.ts';

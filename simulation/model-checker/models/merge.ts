@@ -6,9 +6,9 @@
  * part, so its commands survive only if another store has them.
  */
 
+import { replicaMachine } from '../../../machines/district/consensus/replica.ts';
 import { type Context as Merge, mergeMachine } from '../../../machines/district/merge/merge.ts';
 import { replayLog } from '../../../machines/district/replicated-state/log-replay.ts';
-import { replicaMachine } from '../../../machines/district/replicated-state/replica.ts';
 import { lan } from '../../../protocol/cluster/timing.ts';
 import type { BusEvent, Emitted } from '../../../protocol/district/events/event.ts';
 import type { State } from '../../../protocol/district/log/log-commands.ts';

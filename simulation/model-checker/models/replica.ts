@@ -5,7 +5,7 @@
 
 import { electionMachine } from '../../../machines/cluster/consensus/election.ts';
 import { detectorMachine } from '../../../machines/cluster/membership/detector.ts';
-import { replicaMachine } from '../../../machines/district/replicated-state/replica.ts';
+import { replicaMachine } from '../../../machines/district/consensus/replica.ts';
 import { canonicalText } from '../../../protocol/canonical-text.ts';
 import type { Emitted } from '../../../protocol/district/events/event.ts';
 import { NODE_FEATURES } from '../../../protocol/district/log/features.ts';

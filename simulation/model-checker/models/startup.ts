@@ -11,6 +11,7 @@ import {
   type Verifier,
 } from '../../../actors/district/command-verification/command-verifier.ts';
 import { hasUnverifiedOrder } from '../../../actors/district/command-verification/unverified-orders.ts';
+import { hasLog } from '../../../machines/cluster/member/stored-state.ts';
 import { descriptionMachine } from '../../../machines/district/description/description.ts';
 import { recoverDescription } from '../../../machines/district/description/description-choice.ts';
 import {
@@ -23,7 +24,6 @@ import {
   isUnusedStore,
 } from '../../../machines/district/description/startup-status.ts';
 import { type Context as Orders, ordersMachine } from '../../../machines/district/orders/orders.ts';
-import { hasLog } from '../../../machines/stored-state.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import type { BusEvent, Emitted } from '../../../protocol/district/events/event.ts';
 import type { Order } from '../../../protocol/district/log/operator-orders.ts';

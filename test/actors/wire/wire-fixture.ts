@@ -6,7 +6,7 @@ import { createActor } from 'xstate';
 import { DISTRICT_PROTOCOL } from '../../../actors/district/wire/wire-hooks.ts';
 import { emptyStoredState } from '../../../actors/io/storage.ts';
 import { wireActor } from '../../../actors/wire/wire.ts';
-import type { NodeInput } from '../../../machines/district/node-input.ts';
+import type { NodeInput } from '../../../machines/district/input/node-input.ts';
 import type { Sender } from '../../../protocol/cluster/codec.ts';
 import type { BusEvent, Emitted, InboundMessage } from '../../../protocol/cluster/event.ts';
 import type { MessageAuthenticator } from '../../../protocol/cluster/message-authentication.ts';

@@ -1,3 +1,4 @@
+/** Tests how many members vote under each policy. */
 import { expect, test } from 'vitest';
 import {
   countVoters,

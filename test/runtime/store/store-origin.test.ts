@@ -1,3 +1,4 @@
+/** Tests how a copied store is recognised, and how its commit index is recorded. */
 import { cpSync, mkdtempDisposableSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -3,7 +3,7 @@
  * and reports which voters have its whole log (Ongaro's dissertation, section 3.10).
  */
 import { describe, expect, test } from 'vitest';
-import type { replicaMachine } from '../../../../machines/district/replicated-state/replica.ts';
+import type { replicaMachine } from '../../../../machines/district/consensus/replica.ts';
 import { ALL } from '../../../../protocol/cluster/requests.ts';
 import { lan } from '../../../../protocol/cluster/timing.ts';
 import { only, receivedFrom, sent } from '../../machine-runner.ts';

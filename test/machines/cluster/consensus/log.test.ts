@@ -4,7 +4,6 @@ import {
   dropThrough,
   entriesAfter,
   LOG_END,
-  type Log,
   lastIndexOf,
   lastTermOf,
   lastVoterChangeOf,
@@ -12,6 +11,7 @@ import {
   replaceAfter,
   termAt,
 } from '../../../../machines/cluster/consensus/log.ts';
+import type { Log } from '../../../../protocol/cluster/stored-log.ts';
 import { entry } from './replica-fixtures.ts';
 
 const empty: Log = { offset: 0, offsetTerm: 0, entries: [] };

@@ -3,7 +3,7 @@
  * stores were restored from an old backup. The follower keeps its log.
  */
 import { describe, expect } from 'vitest';
-import type { replicaMachine } from '../../../../machines/district/replicated-state/replica.ts';
+import type { replicaMachine } from '../../../../machines/district/consensus/replica.ts';
 import { prove, sends } from '../../table.ts';
 import {
   beat,

@@ -6,7 +6,7 @@
 import {
   type ReplicaInput,
   replicaMachine,
-} from '../../../../machines/district/replicated-state/replica.ts';
+} from '../../../../machines/district/consensus/replica.ts';
 import type { Voter } from '../../../../protocol/cluster/log-commands.ts';
 import { lan } from '../../../../protocol/cluster/timing.ts';
 import type { Message } from '../../../../protocol/district/events/messages.ts';

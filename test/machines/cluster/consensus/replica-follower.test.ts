@@ -4,7 +4,7 @@
  * dissertation.
  */
 import { describe, expect, test } from 'vitest';
-import type { replicaMachine } from '../../../../machines/district/replicated-state/replica.ts';
+import type { replicaMachine } from '../../../../machines/district/consensus/replica.ts';
 import { lan } from '../../../../protocol/cluster/timing.ts';
 import { only } from '../../machine-runner.ts';
 import { isPlain, prove, runStep, runSteps, sends } from '../../table.ts';

@@ -5,7 +5,7 @@
  */
 
 import { describe, expect, test } from 'vitest';
-import type { replicaMachine } from '../../../../machines/district/replicated-state/replica.ts';
+import type { replicaMachine } from '../../../../machines/district/consensus/replica.ts';
 import { ALL } from '../../../../protocol/cluster/requests.ts';
 import { NODE_FEATURES } from '../../../../protocol/district/log/features.ts';
 import { FRAME_BYTES_MAX } from '../../../../transport/transport.ts';

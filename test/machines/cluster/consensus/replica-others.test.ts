@@ -4,7 +4,7 @@
  * (Ongaro and Ousterhout 2014), sections 5 and 7, and Ongaro's dissertation, sections 3.8 and 3.10.
  */
 import { describe } from 'vitest';
-import type { replicaMachine } from '../../../../machines/district/replicated-state/replica.ts';
+import type { replicaMachine } from '../../../../machines/district/consensus/replica.ts';
 import { lan } from '../../../../protocol/cluster/timing.ts';
 import { receivedFrom } from '../../machine-runner.ts';
 import { prove, sends } from '../../table.ts';

@@ -3,7 +3,7 @@
  * sections 5 and 7).
  */
 import { describe, expect, test } from 'vitest';
-import { replicaMachine } from '../../../../machines/district/replicated-state/replica.ts';
+import { replicaMachine } from '../../../../machines/district/consensus/replica.ts';
 import { lan } from '../../../../protocol/cluster/timing.ts';
 import { MachineRunner, only } from '../../machine-runner.ts';
 import { prove, runStep, runSteps, sends } from '../../table.ts';

@@ -11,9 +11,9 @@ import type { CommandRecord } from '../../../../cabinet/command-record.ts';
 import { type DescriptionSource, loadDescription } from '../../../../cabinet/description-loader.ts';
 import { createDriver, type Driver } from '../../../../cabinet/driver.ts';
 import { memoryLatch } from '../../../../cabinet/latch.ts';
+import { toStartupPuts } from '../../../../machines/cluster/member/stored-state.ts';
 import type { AgreedDescription } from '../../../../machines/district/description/description-choice.ts';
 import type { Replica } from '../../../../machines/district/state-machine.ts';
-import { toStartupPuts } from '../../../../machines/stored-state.ts';
 import {
   DRIVER_COMMANDS,
   DRIVER_FEATURES,

@@ -1,7 +1,6 @@
 /** How a node learns the age of a call. `test/simulation/orders` has the runs of whole districts. */
 
 import { expect, test } from 'vitest';
-import type { Log } from '../../../../machines/cluster/consensus/log.ts';
 import { createInitialContext } from '../../../../machines/cluster/consensus/replica-setup.ts';
 import { recordReceiptTimes } from '../../../../machines/cluster/consensus/replica-state.ts';
 import {
@@ -10,6 +9,7 @@ import {
 } from '../../../../machines/district/orders/counted-calls.ts';
 import { findRenewal } from '../../../../machines/district/proposals/leader-rules.ts';
 import { districtStateMachine } from '../../../../machines/district/state-machine.ts';
+import type { Log } from '../../../../protocol/cluster/stored-log.ts';
 import { lan } from '../../../../protocol/cluster/timing.ts';
 import type { Command } from '../../../../protocol/district/log/log-commands.ts';
 

@@ -1,11 +1,14 @@
 /** The types of the values that a district's node persists, which are opaque to its store. */
 
-import type { StoredLog } from '../../protocol/district/log/stored-log.ts';
-import { type Stored as ClusterStored, toStored as toClusterStored } from '../stored-state.ts';
-import type { Carried } from './merge/carried.ts';
-import type { StoredCountdowns } from './orders/countdowns.ts';
-import type { Followed } from './orders/followed-commands.ts';
-import type { StoredOrders } from './orders/stored-orders.ts';
+import type { StoredLog } from '../../../protocol/district/log/stored-log.ts';
+import {
+  type Stored as ClusterStored,
+  toStored as toClusterStored,
+} from '../../cluster/member/stored-state.ts';
+import type { Carried } from '../merge/carried.ts';
+import type { StoredCountdowns } from '../orders/countdowns.ts';
+import type { Followed } from '../orders/followed-commands.ts';
+import type { StoredOrders } from '../orders/stored-orders.ts';
 
 /** All state that must survive a node restart. */
 export interface Stored extends ClusterStored {

@@ -1,19 +1,19 @@
 /** The `joinCluster` of the entry point `greenwave`, which can also follow a district as an observer. */
 
-import type { OpenLamps } from '../../actors/district/io/lamps.ts';
-import { toDistrictStore } from '../../actors/district/io/store.ts';
-import { DISTRICT_SUCCESSION } from '../../actors/district/node/unstored-orders.ts';
-import type { MemberNode } from '../../actors/node/member.ts';
-import type { Fact as ClusterFact } from '../../protocol/cluster/event.ts';
-import type { Fact } from '../../protocol/district/events/event.ts';
-import { facts, UNJOURNALED_FACTS } from '../../protocol/district/events/local-events.ts';
-import type { District } from '../../protocol/district/resolved-district.ts';
-import { assertValid, hostInApplication } from '../cluster-member/application-host.ts';
-import * as own from '../cluster-member/join-cluster.ts';
-import type { NodeHandle } from '../host/node-host.ts';
-import { createNode } from './create-node.ts';
-import type { RunningNode } from './host/run-node-options.ts';
-import { findUnknown } from './store/district-store.ts';
+import type { OpenLamps } from '../../../actors/district/io/lamps.ts';
+import { toDistrictStore } from '../../../actors/district/io/store.ts';
+import { DISTRICT_SUCCESSION } from '../../../actors/district/node/unstored-orders.ts';
+import type { MemberNode } from '../../../actors/node/member.ts';
+import type { Fact as ClusterFact } from '../../../protocol/cluster/event.ts';
+import type { Fact } from '../../../protocol/district/events/event.ts';
+import { facts, UNJOURNALED_FACTS } from '../../../protocol/district/events/local-events.ts';
+import type { District } from '../../../protocol/district/resolved-district.ts';
+import { assertValid, hostInApplication } from '../../cluster-member/application-host.ts';
+import * as own from '../../cluster-member/join-cluster.ts';
+import type { NodeHandle } from '../../host/node-host.ts';
+import { createNode } from '../create-node.ts';
+import { findUnknown } from '../store/district-store.ts';
+import type { RunningNode } from './run-node-options.ts';
 
 /** Options for {@link joinCluster}. */
 export interface JoinClusterOptions extends Omit<own.JoinClusterOptions, 'cluster' | 'onEvent'> {
@@ -29,8 +29,8 @@ export interface JoinClusterOptions extends Omit<own.JoinClusterOptions, 'cluste
 const noLamps: OpenLamps = () => ({ show: () => {}, leave: () => {}, close: () => {} });
 
 /**
- * Joins a cluster for its membership, failure detection and leader election, or follows a district as an
- * observer, which neither votes nor controls lamps.
+ * Joins a cluster for its membership, failure detection and leader election, or follows a district
+ * as an observer, which neither votes nor controls lamps.
  *
  * @param options The cluster or the district, this process's id in it, and the listener for its events.
  * @returns A handle for reading the node's machines and for leaving the cluster.

@@ -1,12 +1,12 @@
 /** The input of a node's supervisor, and the parts of it that several child machines receive. */
 
-import type { Intersection, Link } from '../../protocol/district/district.ts';
-import type { ConfiguredPlan } from '../../protocol/district/plan.ts';
-import { findStoredEnd } from '../cluster/consensus/stored-log.ts';
-import type { MemberInput } from '../member-input.ts';
-import type { AgreedDescription } from './description/description-choice.ts';
-import type { StoredOrders } from './orders/stored-orders.ts';
-import { replayLog } from './replicated-state/log-replay.ts';
+import type { Intersection, Link } from '../../../protocol/district/district.ts';
+import type { ConfiguredPlan } from '../../../protocol/district/plan.ts';
+import { findStoredEnd } from '../../cluster/consensus/stored-log.ts';
+import type { MemberInput } from '../../cluster/member/member-input.ts';
+import type { AgreedDescription } from '../description/description-choice.ts';
+import type { StoredOrders } from '../orders/stored-orders.ts';
+import { replayLog } from '../replicated-state/log-replay.ts';
 import type { Stored } from './stored-state.ts';
 
 /** Input of `nodeMachine`: the node's identity, configuration and persisted state. */

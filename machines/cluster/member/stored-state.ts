@@ -2,8 +2,8 @@
  * The persisted state that a node loads from its store on start-up. A store has one format for all users
  * of the cluster, so it reads a district's values too, and leaves their meaning to `district/stored-state.ts`.
  */
-import type { Write } from '../protocol/cluster/requests.ts';
-import type { StoredLog } from '../protocol/cluster/stored-log.ts';
+import type { Write } from '../../../protocol/cluster/requests.ts';
+import type { StoredLog } from '../../../protocol/cluster/stored-log.ts';
 import type { MemberStored } from './member-input.ts';
 
 /** Why a node may have lost something that it had stored, or `accepted` once that no longer matters. */

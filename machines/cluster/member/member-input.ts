@@ -1,11 +1,11 @@
 /** The input of a member's supervisor, which that of a district's node extends. */
 
-import type { Voter } from '../protocol/cluster/log-commands.ts';
-import type { StoredLog } from '../protocol/cluster/stored-log.ts';
-import type { Contract, Timing } from '../protocol/cluster/timing.ts';
-import type { ContractState } from '../protocol/cluster/timing-change.ts';
-import type { LogPosition } from './cluster/consensus/log.ts';
-import type { StoredBallot } from './cluster/membership/genesis-ballot.ts';
+import type { Voter } from '../../../protocol/cluster/log-commands.ts';
+import type { StoredLog } from '../../../protocol/cluster/stored-log.ts';
+import type { Contract, Timing } from '../../../protocol/cluster/timing.ts';
+import type { ContractState } from '../../../protocol/cluster/timing-change.ts';
+import type { LogPosition } from '../consensus/log.ts';
+import type { StoredBallot } from '../membership/genesis-ballot.ts';
 
 /** What the cluster's machines read from a store. */
 export interface MemberStored {
