@@ -134,7 +134,7 @@ const buildAcks = (replica: Replica): Emitted[] => {
  * acknowledge, because only voters count towards the quorum. A promoted learner acknowledges the
  * entry that promotes it, which also covers all earlier entries.
  *
- * Rejected alternative: acknowledgements from every node. A large district would send hundreds that
+ * Rejected alternative: acknowledgements from every node. A large cluster would send hundreds that
  * are never counted.
  */
 export const acknowledge = (replica: Replica): Step =>

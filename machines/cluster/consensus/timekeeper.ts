@@ -1,8 +1,8 @@
 /**
- * Clock synchronisation. Provides a cluster time, so that plan offsets mean the same on every node
- * and right-of-way leases (time-limited permissions to show green) do not overlap. Within one Raft
+ * Clock synchronisation. Provides a cluster time, so that a deadline means the same on every node
+ * and leases, such as a district's permissions to show green, do not overlap. Within one Raft
  * term, cluster time is the leader's monotonic clock plus an offset. A new leader keeps the offset
- * that it last estimated, so that signal timing does not jump on a leader change. Wall clocks are
+ * that it last estimated, so that cluster time does not jump on a leader change. Wall clocks are
  * not used. The messages only carry readings of them for `time-base/timebase.ts`, as distances from
  * cluster time, so that the delay of a message does not matter.
  *

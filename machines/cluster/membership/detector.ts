@@ -10,7 +10,7 @@
  *
  * `heartbeat-plan.ts` says who monitors whom. In a *mesh*, each node assesses every peer
  * independently. In a *ring*, a node sends heartbeats at the same rate but round-robin to a few
- * monitors, so that its traffic does not grow with the district. Voters also send heartbeats to the
+ * monitors, so that its traffic does not grow with the cluster. Voters also send heartbeats to the
  * leader for its quorum check, and the leader multicasts its own.
  *
  * In a *star*, a follower exchanges heartbeats only with the leader. It also replies to the

@@ -10,7 +10,7 @@
  * This file holds the statechart. Its transitions are pure functions in `membership-view.ts`,
  * `duplicate-ids.ts`, `superseded-incarnations.ts` and `anti-entropy.ts`.
  *
- * Network traffic must not grow quadratically with the size of the district. The announcement
+ * Network traffic must not grow quadratically with the size of the cluster. The announcement
  * interval of established members therefore grows with the view, so that together they send only a
  * few announcements per period. In a small cluster all members respond to a new node; in a large
  * cluster only the leader does. A joining node normally repeats its announcement to tolerate packet

@@ -29,8 +29,10 @@ export const findRosterDifferences = (state: State, member: Member): string[] =>
 
 const validateRegistration = (state: State, joining: Member): string[] => {
   const { node, intersection } = joining;
+  const differences = findRosterDifferences(state, joining);
+  if (isRetired(state, joining)) return differences;
   const problems = validateAdmission(state, joining);
-  if (!intersection || isRetired(state, joining)) return problems;
+  if (!intersection) return problems;
   const former = state.members.find((member) => member.node === node);
   if (!nodesOf(intersection).includes(node)) {
     problems.push(`${intersection.id} is not served by ${node}`);
@@ -40,7 +42,7 @@ const validateRegistration = (state: State, joining: Member): string[] => {
       `${node} serves ${former.intersection.id} in this district, not ${intersection.id}`,
     );
   }
-  problems.push(...findRosterDifferences(state, joining));
+  problems.push(...differences);
   for (const { path, message } of checkIntersection(intersection)) {
     problems.push(`${intersection.id}.${formatProblemPath(path)}: ${message}`);
   }

@@ -24,7 +24,7 @@ import { apply, validateCommand } from '../replicated-state/apply-command.ts';
 import { buildRegistersBegin, mayEndUpgrade } from '../replicated-state/register-upgrade.ts';
 import { findOutdatedBase, isOutdatedOrder } from './derived-commands.ts';
 
-export interface DistrictLeader extends Leader<Command> {
+interface DistrictLeader extends Leader<Command> {
   /** The plans of the leader's district file. If absent, a timetable may name any plan. */
   readonly planIds?: readonly string[];
 }
@@ -48,33 +48,17 @@ export const refuseProposal = (
     const problem = `the command uses the leader clock of term ${command.term}, but the current term is ${leader.term}`;
     return { problems: [problem] };
   }
-  const problems = findProposalProblems(leader, state, command);
+  const invalid = validateCommand(state, command);
+  if (invalid.length > 0) {
+    const decoded = decodeCommand(command);
+    const differences =
+      decoded.kind === 'member.admit' ? findRosterDifferences(state, decoded) : [];
+    const isOnlyDifferent = invalid.every((problem) => differences.includes(problem));
+    return { problems: invalid, ...(isOnlyDifferent && { code: ROSTER_DIFFERS }) };
+  }
+  const problems = findObstacles(leader, state, command);
   if (problems.length === 0) return undefined;
-  const code = findRefusalCode(state, command);
-  return { problems, ...(code !== undefined && { code }) };
-};
-
-type Checker = Pick<DistrictLeader, 'id' | 'planIds' | 'log'>;
-
-/** Returns the reasons to refuse a command. `state` includes the uncommitted entries. */
-export const findProposalProblems = (
-  leader: Checker,
-  state: State,
-  command: Command,
-): readonly string[] => {
-  const problems = validateCommand(state, command);
-  return problems.length > 0 ? problems : findObstacles(leader, state, command);
-};
-
-/** Returns the code of the refusal of a command, if a program can act on it. */
-const findRefusalCode = (state: State, command: Command): string | undefined => {
-  const problems = validateCommand(state, command);
-  const decoded = decodeCommand(command);
-  if (decoded.kind !== 'member.admit')
-    return problems.length === 0 && isOutdatedOrder(state, command) ? ORDERS_CHANGED : undefined;
-  if (problems.length === 0) return undefined;
-  const differences = findRosterDifferences(state, decoded);
-  return problems.every((problem) => differences.includes(problem)) ? ROSTER_DIFFERS : undefined;
+  return { problems, ...(isOutdatedOrder(state, command) && { code: ORDERS_CHANGED }) };
 };
 
 /**
@@ -82,7 +66,7 @@ const findRefusalCode = (state: State, command: Command): string | undefined => 
  * is applied, so stored entries keep their effect.
  */
 const findObstacles = (
-  { id, planIds, log }: Checker,
+  { id, planIds, log }: DistrictLeader,
   state: State,
   command: Command,
 ): readonly string[] => {

@@ -109,8 +109,11 @@ const listRequests = (view: NodeView): Emitted[] => {
       requests.push(start(peer), ...(peer === agreed.node ? [start(peer, 'spare')] : []));
     }
   }
-  const next = decideNextChange(context, 0);
-  if (next) requests.push({ type: 'replica.configured', voters: next.voters, index: 2 });
+  // A faulty electorate could propose any command.
+  const next = decideNextChange(context, 0) as Command | undefined;
+  if (next?.kind === 'voters.change') {
+    requests.push({ type: 'replica.configured', voters: next.voters, index: 2 });
+  } else if (next) requests.push(commit(context.state, next));
   return requests;
 };
 

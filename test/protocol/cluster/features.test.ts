@@ -3,7 +3,7 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { validateProposal } from '../../../machines/cluster/consensus/replica-leader.ts';
 import { createInitialContext } from '../../../machines/cluster/consensus/replica-setup.ts';
-import { findProposalProblems } from '../../../machines/district/proposals/leader-rules.ts';
+import { refuseProposal } from '../../../machines/district/proposals/leader-rules.ts';
 import { apply } from '../../../machines/district/replicated-state/apply-command.ts';
 import { districtStateMachine } from '../../../machines/district/state-machine.ts';
 import { REQUIRED_FEATURES } from '../../../protocol/cluster/required-features.ts';
@@ -158,10 +158,9 @@ describe('a command that declares a feature', () => {
       offsetTerm: 0,
       entries: commands.map((command) => ({ term: 1, command })),
     };
-    return findProposalProblems(
-      { id: 'n1', log },
-      { ...current, ...fields },
-      admit(member(3, features)),
+    const leader = { id: 'n1', store: 's', term: 1, log };
+    return (
+      refuseProposal(admit(member(3, features)), { ...current, ...fields }, leader)?.problems ?? []
     );
   };
 

@@ -49,8 +49,8 @@ test.each([
   },
   {
     fault: 'a retired store may join',
-    file: 'machines/cluster/commands/roster.ts',
-    replace: 'isRetired(state, { node, store })',
+    file: 'machines/district/commands/admission.ts',
+    replace: 'isRetired(state, member)',
     by: 'false',
     found: 'although it is retired',
   },

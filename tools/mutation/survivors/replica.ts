@@ -83,12 +83,5 @@ export const replica = {
       'membership.left: guard removed',
       'membership.left: action forgetStaleLeader removed',
     ],
-    'No test case changes the plans of the district file.': [
-      'replacePlanIds: planIds is not assigned',
-      'enrolment.replanned: action replacePlanIds removed',
-    ],
-    'The tests of merging are not in this suite.': [
-      'primary merge.part: action receiveTransfer removed',
-    ],
   },
 };
