@@ -1,8 +1,7 @@
 /**
  * The union types of the cluster's events, to which `district/events/event.ts` adds a district's.
- * There are three kinds of event: messages travel between nodes
- * (`messages.ts`), local events stay within a node (`local-events.ts`), and requests invoke a side
- * effect (`requests.ts`).
+ * There are three kinds of event: messages travel between nodes (`messages.ts`), local events stay
+ * within a node (`local-events.ts`), and requests invoke a side effect (`requests.ts`).
  *
  * In an event type, the prefix before the dot names a topic, not an owner. To find who emits an
  * event, search for its whole type.

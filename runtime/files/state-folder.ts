@@ -1,9 +1,4 @@
-/**
- * Returns the default directory for a district's latch files, which record that an intersection is
- * locked in flashing mode. The lamp driver and operator commands derive the same path, and the
- * directory survives a reboot. Districts with different discovery addresses get different
- * directories.
- */
+/** The directory in which Greenwave keeps the state of one user of a host. */
 
 import { homedir } from 'node:os';
 import { join } from 'node:path';

@@ -7,7 +7,12 @@ import type { District } from '../../../protocol/district/resolved-district.ts';
 import { stateFolder } from '../../files/state-folder.ts';
 import { readAtStartUp, submitWithTimeout } from '../../io/disk.ts';
 
-/** Returns the default folder of a district's latch files. */
+/**
+ * Returns the default directory for a district's latch files, which record that an intersection is
+ * locked in flashing mode. The lamp driver and operator commands derive the same path, and the
+ * directory survives a reboot. Districts with different discovery addresses get different
+ * directories.
+ */
 export const latchFolder = ({ name, discovery }: District): string =>
   join(stateFolder(), digestOf([name, discovery.address, discovery.port]));
 
