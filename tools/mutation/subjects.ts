@@ -26,7 +26,7 @@ const signalControl = testFilesIn('signals/signal-control');
  * only on the surviving mutants.
  */
 const HAND_WRITTEN_TESTS = {
-  election: [consensus('quorum', 'election', 'election-terms', 'former-voter')],
+  election: [consensus('quorum', 'election', 'election-terms', 'former-voter', 'copied-store')],
   replica: [
     consensus(
       'replica',

@@ -1,7 +1,7 @@
 /** Equivalent mutants, which behave exactly like the election machine. */
 const equivalent = {
-  'Equivalent: the target is the initial state of the original target.': [
-    'follower following election.handover: #election.candidate becomes election.candidate.writing',
+  'Equivalent: the action does nothing unless the store is a copy.': [
+    'hasCopyCaughtUp: without context.isCopy === true',
   ],
   'Equivalent: this guard is always combined with another one that excludes messages from the node itself.':
     ['canGrantVote: without event.from !== context.id'],
@@ -22,6 +22,11 @@ export const election = {
         'isVoterLogAhead: without !isFromStaleSide(context, event)',
         'isVoterLogAhead: without !event.granted',
       ],
+    'No test case has a copied store that lags behind its leader, or that is elected.': [
+      'hasCopyCaughtUp: without isUpToDate(context, { lastTerm: event.t…',
+      'hasCopyCaughtUp: without isFromCurrentLeader(context, event)',
+      'leader entry: action adoptCopy removed',
+    ],
     'No test case receives a late vote while the vote for the next election is being persisted.': [
       'becomeCandidate: isUndecided is not assigned',
     ],
@@ -42,14 +47,11 @@ export const election = {
       ],
     'The mutant only makes the follower reset its election timeout, and no test case waits for the original timeout to expire.':
       [
-        'hasLeaderSteppedDown: without event.leader !== event.from',
         'hasLeaderSteppedDown: without event.term === context.term',
-        'hasLeaderSteppedDown: without event.from === context.leader',
-        'hasLeaderSteppedDown: without event.from === context.leader && event.…',
         'follower following membership.left: guard removed',
         'follower following detector.beat: target following removed',
         'follower following detector.beat: target following removed (2)',
-        'follower following replica.prepare: target following removed (2)',
+        'follower following detector.beat: target following removed (3)',
       ],
     'No test case has a granted vote with a higher term.': [
       "hasHigherTerm: without event.type === 'election.lean'",
@@ -71,6 +73,7 @@ export const election = {
         'requestVotes: isTransfer is not assigned',
         'becomeLeader: leader is not assigned',
         'becomeLeader: rejectedPreVote is not assigned',
+        'follower entry: followers is not assigned',
         'follower leaderless entry: granted is not assigned',
         'follower voting storage.written: action incrementAttempt removed',
       ],
@@ -139,7 +142,16 @@ export const election = {
         'leader clock.due: action campaignLast removed',
         'leader progress.stalled: target follower.leaderless removed',
         'leader progress.stalled: action campaignLast removed',
+        'leader progress.stalled: follower.leaderless becomes election.follower.waiting',
       ],
+    'No test case has a leader that resigns.': [
+      'isResigning: is always false',
+      'leader node.resigning: resignedTerm is not assigned',
+      'leader replica.drained: follower.leaderless becomes election.follower.voting',
+      'leader replica.drained: target follower.leaderless removed',
+      'leader replica.drained: action transferLeadership removed',
+      'leader replica.drained: action campaignLast removed',
+    ],
     'No test case transfers leadership while a follower cannot write.': [
       'recordFollowerHeartbeat: ...(cannotWrite && { cannotWrite }) is not assigned',
     ],
@@ -148,6 +160,7 @@ export const election = {
       'election.lean: action advanceTerm removed',
       'replica.prepare: .follower.following becomes election.follower.voting',
       'replica.prepare: action advanceTerm removed',
+      'follower following detector.beat: following becomes election.follower.leaderless',
     ],
   },
 };
