@@ -206,7 +206,7 @@ const request = <Result>(
     if (!instance)
       throw new CommitError('refused', subject, 'the actor is not from `replicate`, or has failed');
     const { clock, replication } = instance;
-    const reason = `no commit within ${timeoutMs} ms; check that a majority of the members runs`;
+    const reason = `no commit within ${timeoutMs} ms; check that a majority of the voters runs, and that this member reaches the leader`;
     const onTimeout = () => reject(new CommitError('unknown', subject, reason));
     const timer = timeoutMs < 2 ** 31 ? clock.setTimeout(onTimeout, timeoutMs) : undefined;
     replication.submit(event, (error) => {

@@ -12,7 +12,7 @@ test.each([
   {
     fault: 'an election needs every vote',
     file: 'machines/cluster/consensus/election-setup.ts',
-    replace: 'isMajority(context.granted.length, context)',
+    replace: 'hasWon(context)',
     by: 'context.granted.length >= context.voters.length',
     failure: /one running leader.*(stop|kill) → nodes.majority & signals.cycling$/s,
   },
