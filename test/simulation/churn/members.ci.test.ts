@@ -25,6 +25,18 @@ test('three members tolerate the crash of their leader, and two do not', async (
   expect((await two.expectLeader(30_000)).cluster).not.toBe(two.leader.cluster);
 });
 
+test('a member whose store was corrupt votes again with its new store', async () => {
+  const { members, leader, followers } = await startCluster(THREE, { hasData: true });
+  const damaged = followers[0] as Member;
+  members.crash(damaged);
+  damaged.disk.settle({ wipe: true, cause: 'damagedStore' });
+  const restarted = members.start(damaged.id, { hasData: true });
+  const isVoter = () =>
+    replicaOf(leader)?.state.voters.some(({ store }) => store === replicaOf(restarted)?.store) ===
+    true;
+  expect(await members.run(LONG_MS, isVoter)).toBe(true);
+});
+
 test('a member with a log that is cut off never leads, and keeps its store', async () => {
   const { members, followers, leader, expectLeader } = await startCluster(THREE);
   const cutOff = followers[0] as Member;
