@@ -26,6 +26,12 @@ import { markStore } from './store-mark.ts';
 import { ALL_KEYS, closeFiles, Writer } from './store-writer.ts';
 
 /**
+ * LevelDB keeps deleted entries until it has written about five such buffers. With its default of
+ * 4 MiB, a store of 2 MB takes 30 MB of disk.
+ */
+const WRITE_BUFFER_BYTES = 2 ** 20;
+
+/**
  * Generates a random id for a new store. A voter is identified by its node id and its store id.
  *
  * @returns Eight hexadecimal digits.
@@ -71,7 +77,10 @@ export const openStore = async (
   await restoreKeptFiles(directory, kept);
   await keepFiles(directory, kept);
   await lock.handOver();
-  const db = new Database<string, string>(directory, { createIfMissing: !exists });
+  const db = new Database<string, string>(directory, {
+    createIfMissing: !exists,
+    writeBufferSize: WRITE_BUFFER_BYTES,
+  });
   let confirmed: LastConfirmed | undefined;
   try {
     await db.open();
