@@ -52,6 +52,7 @@ describe('a baseline directory', () => {
     expect(baselineRevision(directory)).toMatchObject({
       library: join(directory, 'dist/index.js'),
       benchNode: join(directory, 'tools/bench/bench-node.ts'),
+      actorMember: join(directory, 'tools/bench/actor-member.ts'),
     });
   });
 

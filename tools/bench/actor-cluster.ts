@@ -1,7 +1,6 @@
 /** Runs the members of a replicated actor as processes, with their stores on disk. */
 import { EventEmitter, once } from 'node:events';
 import { join } from 'node:path';
-import { resolvePackagePath } from '../../runtime/files/installation.ts';
 import type { ActorMemberOptions, ActorReport } from './actor-member.ts';
 import {
   COMMIT_TIMEOUT_MS,
@@ -11,8 +10,7 @@ import {
 } from './processes/measured-cluster.ts';
 import { MeasuredProcess } from './processes/measured-process.ts';
 import { createTempFolder, removeTempFolder } from './processes/scratch.ts';
-
-const PROGRAM = resolvePackagePath('tools/bench/actor-member.ts');
+import type { Revision } from './revision.ts';
 
 export class ActorCluster implements ForwardingCluster {
   readonly #folder = createTempFolder(true);
@@ -20,12 +18,16 @@ export class ActorCluster implements ForwardingCluster {
   readonly #reports = new EventEmitter();
   #leader: string | undefined;
 
-  constructor(count: number, shared: Pick<ActorMemberOptions, 'port' | 'valueCount'>) {
+  constructor(
+    count: number,
+    { actorMember }: Revision,
+    shared: Pick<ActorMemberOptions, 'port' | 'valueCount' | 'hasKeys'>,
+  ) {
     for (let number = 1; number <= count; number += 1) {
       const id = `m${number}`;
       const data = join(this.#folder, id);
       const options: ActorMemberOptions = { ...shared, id, data, expect: count };
-      const args = [PROGRAM, JSON.stringify(options)];
+      const args = [actorMember, JSON.stringify(options)];
       const onLine = (line: string) => line.startsWith('{') && this.#receive(JSON.parse(line));
       this.#members.set(id, new MeasuredProcess(process.execPath, args, onLine));
     }

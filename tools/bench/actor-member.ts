@@ -12,6 +12,8 @@ export interface ActorMemberOptions {
   readonly data: string;
   readonly expect: number;
   readonly port: number;
+  /** If true, the members use the user's default key, and so TLS. */
+  readonly hasKeys: boolean;
   /** How many values the state holds. Each event replaces one of them. */
   readonly valueCount: number;
 }
@@ -23,7 +25,9 @@ export type ActorReport =
 /** The size of a value in `peers/load.go`. */
 const VALUE_BYTES = 256;
 
-const { port, valueCount, ...member }: ActorMemberOptions = JSON.parse(process.argv[2] ?? '{}');
+const { port, valueCount, hasKeys, ...member }: ActorMemberOptions = JSON.parse(
+  process.argv[2] ?? '{}',
+);
 const report = (line: ActorReport) => process.stdout.write(`${JSON.stringify(line)}\n`);
 const formatValue = (serial: number) => `${member.id} ${serial}`.padEnd(VALUE_BYTES, '.');
 
@@ -43,7 +47,8 @@ const machine = setup({
   },
 });
 
-const input = { ...member, cluster: 'bench', discovery: { port } };
+const keys = hasKeys ? {} : { insecure: true as const };
+const input = { ...member, ...keys, cluster: 'bench', discovery: { port } };
 const actor = createActor(replicate(machine), { input });
 let reportedLeader: string | null = null;
 actor.subscribe(({ replication: { leader, revision } }) => {

@@ -15,6 +15,7 @@ export interface Revision {
   readonly cli: string;
   readonly library: string;
   readonly benchNode: string;
+  readonly actorMember: string;
 }
 
 /**
@@ -33,6 +34,7 @@ export const locateRevision = (name: string, directory: string): Revision => {
     cli: join(dist, 'bin/greenwave.js'),
     library,
     benchNode: resolve(directory, 'tools/bench/bench-node.ts'),
+    actorMember: resolve(directory, 'tools/bench/actor-member.ts'),
   };
 };
 

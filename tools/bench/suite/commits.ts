@@ -1,8 +1,10 @@
 /** The `commits` benchmark: the rate, latency and CPU time of commits among three voters. */
 import { ActorCluster } from '../actor-cluster.ts';
+import type { ActorMemberOptions } from '../actor-member.ts';
 import { mapSamples } from '../figure-table.ts';
 import { EtcdCluster } from '../peers/etcd.ts';
 import type { ForwardingCluster } from '../processes/measured-cluster.ts';
+import type { Revision } from '../revision.ts';
 import {
   type LoadedSystem,
   measureLoad,
@@ -60,18 +62,36 @@ const compare = async (run: BenchRun, storage: string, systems: readonly LoadedS
 export const benchCommits = async (run: BenchRun): Promise<void> => {
   await withVoters(run, 'memory', (clusters) => compare(run, 'memory', clusters));
   await withVoters(run, 'disk', async (clusters) => {
-    const port = run.port + run.revisions.length;
-    const small = new ActorCluster(VOTERS, { port, valueCount: 1 });
-    const large = new ActorCluster(VOTERS, { port: port + 1, valueCount: LARGE_VALUE_COUNT });
+    const actors: ActorCluster[] = [];
+    const start = (revision: Revision, options: Partial<ActorMemberOptions> = {}) => {
+      const port = run.port + run.revisions.length + actors.length;
+      const cluster = new ActorCluster(VOTERS, revision, {
+        port,
+        valueCount: 1,
+        hasKeys: false,
+        ...options,
+      });
+      actors.push(cluster);
+      return cluster;
+    };
+    const name = 'replicated actor';
+    const small = start(run.current);
     await compare(run, 'disk', [
-      { name: 'replicated actor', cluster: small },
-      atFollower('replicated actor', small),
-      { name: 'replicated actor, state of 100 kB', cluster: large },
+      { name, cluster: small },
+      atFollower(name, small),
+      { name: `${name}, with keys`, cluster: start(run.current, { hasKeys: true }) },
+      {
+        name: `${name}, state of 100 kB`,
+        cluster: start(run.current, { valueCount: LARGE_VALUE_COUNT }),
+      },
+      ...(run.baseline
+        ? [{ name: `${name}, ${run.baseline.name}`, cluster: start(run.baseline) }]
+        : []),
       ...clusters.flatMap(({ name, cluster }) => [
         { name, cluster },
         ...(cluster instanceof EtcdCluster ? [atFollower(name, cluster)] : []),
       ]),
     ]);
-    await Promise.all([small.close(), large.close()]);
+    await Promise.all(actors.map((cluster) => cluster.close()));
   });
 };
