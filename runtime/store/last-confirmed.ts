@@ -8,8 +8,8 @@
  * slot intact. Each slot occupies its own block and never grows, so an update costs one block write
  * and no file system metadata change. LevelDB ignores files whose names it does not recognise.
  */
-import { constants } from 'node:fs';
-import { type FileHandle, open, stat } from 'node:fs/promises';
+import { constants, fstatSync, statSync } from 'node:fs';
+import { type FileHandle, open } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { syncDirectory, syncFile } from '../../platform/durable-file.ts';
 import { decodeRecord, encodeRecord } from './checksummed-record.ts';
@@ -92,18 +92,20 @@ export class LastConfirmed {
     const text = encodeRecord({ write, value: null }).padEnd(SLOT_BYTES);
     // LevelDB's write must be durable before its number is, or a power cut would look like data loss.
     if (IS_MACOS) await syncFile(this.#file);
-    // A removal during the write is like one just after it, so the check need not wait for the disk.
-    await Promise.all([this.#file.write(text, slot * SLOT_BYTES), this.#assertInPlace()]);
+    // A removal during the write is like one just after it, so the check need not follow the write.
+    this.#assertInPlace();
+    await this.#file.write(text, slot * SLOT_BYTES);
     if (O_DSYNC === 0) await syncFile(this.#file);
     this.#slot = 1 - slot;
   }
 
-  /** Writes to a deleted or unmounted store succeed, but the next start would not find them. */
-  async #assertInPlace(): Promise<void> {
-    this.#inode ??= (await this.#file.stat({ bigint: true })).ino;
-    const found = await stat(this.#path, { bigint: true }).catch((error: NodeJS.ErrnoException) => {
-      if (error.code !== 'ENOENT') throw error;
-    });
+  /**
+   * Writes to a deleted or unmounted store succeed, but the next start would not find them. The kernel
+   * keeps the path of an open file cached, so the synchronous calls do not wait for a local disk.
+   */
+  #assertInPlace(): void {
+    this.#inode ??= fstatSync(this.#file.fd, { bigint: true }).ino;
+    const found = statSync(this.#path, { bigint: true, throwIfNoEntry: false });
     if (found?.ino !== this.#inode)
       throw new Error('its files were deleted, replaced or unmounted');
   }

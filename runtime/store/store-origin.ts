@@ -3,17 +3,18 @@
  * no voter forgets a vote or an entry, and a backup has forgotten both.
  *
  * - The file names the inode and the birth time of the store's file `CONFIRMED`. A copy has others,
- * so   it is recognised until it is adopted. A snapshot of a whole volume keeps both, and is not
- * recognised.
+ *   so it is recognised until it is adopted. A snapshot of a whole volume keeps both, and is not
+ *   recognised.
  * - The file has the last commit index that the member knew, so that the member recognises a leader
  *   without those entries also after a restart.
  *
- * It is never synced, so it adds no wait to a commit. After a power cut it may be outdated, which at
+ * It is never synced, so it adds no wait to a commit. After a crash it may be outdated, which at
  * worst repeats a suspicion or lowers the index. A store without the file counts as the original.
  */
 import { constants, readFileSync, statSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setTimeout as wait } from 'node:timers/promises';
 import type { StoreOrigin } from '../../actors/io/storage.ts';
 import { decodeRecord, encodeRecord } from './checksummed-record.ts';
 import { CONFIRMED_FILE } from './last-confirmed.ts';
@@ -21,6 +22,8 @@ import { CONFIRMED_FILE } from './last-confirmed.ts';
 export const ORIGIN_FILE = 'ORIGIN';
 /** Each record overwrites the last one, and fits the smallest sector of a disk. */
 const RECORD_BYTES = 256;
+/** The commits within this time after a write share the next one. */
+const WRITE_INTERVAL_MS = 10;
 
 interface OriginRecord extends Pick<StoreOrigin, 'commit'> {
   readonly store: string;
@@ -65,6 +68,7 @@ export const openStoreOrigin = (directory: string, store: string): StoreOrigin =
     isQueued = false;
     handle ??= await open(path, constants.O_WRONLY | constants.O_CREAT, 0o600);
     await handle.write(encodeRecord({ write: 0, value: record }).padEnd(RECORD_BYTES), 0);
+    if (!isClosed) await wait(WRITE_INTERVAL_MS);
   };
   const update = (changes: Partial<OriginRecord>) => {
     record = { ...record, ...changes };
