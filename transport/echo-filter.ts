@@ -40,6 +40,7 @@ export const withoutEchoes = (transport: Transport): Transport => ({
       },
       sendOne: (to, bytes, isDroppable) => port.sendOne(to, bytes, isDroppable),
       countUnacknowledged: (to) => port.countUnacknowledged?.(to) ?? 0,
+      ...(port.defer && { defer: port.defer.bind(port) }),
       close: () => port.close(),
     };
   },

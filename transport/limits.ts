@@ -52,6 +52,12 @@ export const HANDSHAKE_TIMEOUT_MS = 6000;
  */
 export const ACK_TIMEOUT_MS = 3000;
 
+/**
+ * Shortest interval between two acknowledgements on a connection. The frames in between share the
+ * next one, because each costs both ends a system call and wakes the sender.
+ */
+export const ACK_INTERVAL_MS = 10;
+
 /** The bytes that a frame is expected to advance each second, even on a narrow link that is shared. */
 const TRANSFER_BYTES_PER_S_MIN = 4096;
 

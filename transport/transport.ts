@@ -125,6 +125,11 @@ export interface Port {
    * @param to - The peer's address.
    */
   countUnacknowledged?(to: Address): number;
+  /**
+   * Calls `run` at the end of this turn of the event loop. With this method, a node holds a message
+   * until then if its next one may replace it.
+   */
+  defer?(run: () => void): void;
   /** Flushes the queued messages, subject to a short timeout, and then closes all sockets. */
   close(): Promise<void>;
 }

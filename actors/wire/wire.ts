@@ -7,6 +7,10 @@
  * are not fragmented, because losing one fragment would lose the whole message. Under load, short
  * replication messages also use TCP. Otherwise a datagram would overtake the preceding batch of log
  * entries. The follower would then drop the datagram, request both messages again and fall behind.
+ *
+ * A commit notice, which is a `replica.prepare` without entries, waits until the end of the event
+ * loop's turn or the next message. A commit often causes the next entry, whose message has the same
+ * commit index. The notice is then dropped, which halves the messages that a follower processes.
  */
 import { fromCallback } from 'xstate';
 import type { BusEvent, FactOf, InboundMessage } from '../../protocol/cluster/event.ts';
@@ -167,6 +171,7 @@ class Wire {
    * messages.
    */
   #isMuted = false;
+  #heldNotice: Outgoing | undefined;
   readonly #duplicateReports = new ReportLimit();
   readonly #revokedKeyReports = new ReportLimit();
   readonly #unprovenReports = new ReportLimit();
@@ -280,6 +285,7 @@ class Wire {
   }
 
   close(): void {
+    this.#releaseNotice();
     this.#isClosed = true;
     this.#announcer.cancel();
     this.#challenge?.close();
@@ -335,6 +341,15 @@ class Wire {
 
   #send(request: Outgoing): void {
     const { to, message } = request;
+    if (message.type === 'replica.prepare' && to === ALL) {
+      this.#heldNotice = undefined;
+      if (message.entries.length === 0 && this.#port?.defer) {
+        this.#heldNotice = request;
+        this.#port.defer(this.#releaseNotice);
+        return;
+      }
+    }
+    this.#releaseNotice();
     if (message.type === 'membership.goodbye') this.#announcer.cancel();
     if (message.type === 'membership.announce' && to === ALL)
       this.#announcer.announce(message, request.knownTo);
@@ -342,6 +357,12 @@ class Wire {
     if (message.type === 'detector.beat' && this.#port?.isUnicast)
       this.#announcer.recordClock(this.#options.timestamp() * 1000 - this.#options.clock.now());
   }
+
+  readonly #releaseNotice = (): void => {
+    const notice = this.#heldNotice;
+    this.#heldNotice = undefined;
+    if (notice) this.#transmit(notice);
+  };
 
   #transmit(request: Outgoing): void {
     const { to, message } = request;

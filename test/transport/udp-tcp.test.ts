@@ -7,7 +7,7 @@ import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { afterEach, expect, test } from 'vitest';
-import { QUEUE_BYTES_MAX } from '../../transport/limits.ts';
+import { ACK_INTERVAL_MS, QUEUE_BYTES_MAX } from '../../transport/limits.ts';
 import { Multicast } from '../../transport/sockets/multicast.ts';
 import { type UdpTcpOptions, udpTcp } from '../../transport/sockets/udp-tcp.ts';
 import { type Address, FRAME_BYTES_MAX } from '../../transport/transport.ts';
@@ -109,6 +109,22 @@ test('every frame is acknowledged with a newline', async () => {
   socket.write('a\nb\nc');
   const [answers] = await once(socket, 'data');
   expect(String(answers)).toBe('\n\n');
+});
+
+test('frames in quick succession share few packets of acknowledgements, and each gets one', async () => {
+  const { recorder, port } = await open();
+  const socket = (await connectRaw(port.address)).setNoDelay();
+  const packets: Buffer[] = [];
+  socket.on('data', (packet: Buffer) => packets.push(packet));
+  const startMs = performance.now();
+  for (let k = 0; k < 50; k += 1) {
+    socket.write(`${k}\n`);
+    await new Promise(setImmediate);
+  }
+  await recorder.untilReceived('49');
+  while (Buffer.concat(packets).length < 50) await once(socket, 'data');
+  expect(String(Buffer.concat(packets))).toBe('\n'.repeat(50));
+  expect(packets.length).toBeLessThanOrEqual(2 + (performance.now() - startMs) / ACK_INTERVAL_MS);
 });
 
 test('the queue for a peer that does not read is limited, and an overflow is reported', async () => {

@@ -8,6 +8,7 @@ import type { Server, Socket } from 'node:net';
 import { FrameReader } from '../frames.ts';
 import { validateLocalAddress } from '../host-addresses.ts';
 import {
+  ACK_INTERVAL_MS,
   ACK_QUEUE_BYTES_MAX,
   CONNECTIONS_MAX,
   CONNECTIONS_PER_HOST_MAX,
@@ -127,6 +128,7 @@ export class Listener {
       this.#options.onError('peer', `disconnected ${host}: ${reason}`);
     };
     const reader = new FrameReader();
+    const acknowledge = createAcknowledger(socket);
     const deliver = (frame: Uint8Array) => this.#options.onFrame(frame, host);
     socket.setTimeout(FIRST_FRAME_TIMEOUT_MS, () =>
       disconnect('timed out waiting for the first frame'),
@@ -143,11 +145,29 @@ export class Listener {
         socket.setTimeout(0);
         if (socket.writableLength > ACK_QUEUE_BYTES_MAX)
           return disconnect('the peer is not reading acknowledgements');
-        if (socket.writable) socket.write('\n'.repeat(frames));
+        acknowledge(frames);
       })
       .on('error', () => {}); // The sender detects and reports a lost connection.
   }
 }
+
+/** Returns a function that acknowledges frames, at once unless it has just done so. */
+const createAcknowledger = (socket: Socket): ((frames: number) => void) => {
+  let pending = 0;
+  let sentAtMs = Number.NEGATIVE_INFINITY;
+  const send = () => {
+    if (socket.writable) socket.write('\n'.repeat(pending));
+    pending = 0;
+    sentAtMs = performance.now();
+  };
+  return (frames) => {
+    const isScheduled = pending > 0;
+    pending += frames;
+    if (isScheduled) return;
+    if (performance.now() - sentAtMs >= ACK_INTERVAL_MS) send();
+    else setTimeout(send, ACK_INTERVAL_MS);
+  };
+};
 
 /**
  * Tries consecutive ports, because another node on this machine may already be using the first one.

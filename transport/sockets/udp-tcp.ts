@@ -182,6 +182,10 @@ class UdpTcpPort implements Port {
     return this.#connections.get(formatAddress(to))?.unacknowledged ?? 0;
   }
 
+  defer(run: () => void): void {
+    setImmediate(run);
+  }
+
   async close(): Promise<void> {
     if (!this.#handlers.isOpen) return;
     this.#handlers.isOpen = false;

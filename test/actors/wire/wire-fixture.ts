@@ -41,16 +41,23 @@ export const input = (rest: Partial<NodeInput> = {}): NodeInput => ({
  * Starts the network actor (`wire`) of node n1, and opens ports for nodes n2 and n3 on the same
  * network.
  */
-export const createWire = async (rest: Partial<NodeInput> = {}, seal?: MessageAuthenticator) => {
+export const createWire = async (
+  rest: Partial<NodeInput> = {},
+  seal?: MessageAuthenticator,
+  extension: Pick<Port, 'defer'> = {},
+) => {
   const clock = new VirtualClock(1000);
   const later = (fn: () => void, ms: number) => clock.setTimeout(fn, ms);
   const network = new MemoryNetwork({ random: seeded(1), later });
   const delivered: (Emitted | InboundMessage)[] = [];
   const errors: string[] = [];
   const failures: string[] = [];
+  const transport = network.transport('n1');
   const wire = createActor(
     wireActor({
-      transport: network.transport('n1'),
+      transport: {
+        open: async (handlers) => Object.assign(await transport.open(handlers), extension),
+      },
       clock,
       getLastLogIndex: () => 0,
       timestamp: () => clock.now() / 1000,

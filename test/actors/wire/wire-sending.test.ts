@@ -4,9 +4,10 @@
  */
 import { describe, expect, test } from 'vitest';
 import { ALL } from '../../../protocol/cluster/requests.ts';
+import { decode } from '../../../protocol/district/events/codec.ts';
 import type { Message } from '../../../protocol/district/events/messages.ts';
 
-import { announce, beat, createWireInCluster } from './wire-fixture.ts';
+import { announce, beat, createWire, createWireInCluster } from './wire-fixture.ts';
 
 describe('the wire actor', () => {
   const chunk = (size: number): Message => ({
@@ -142,5 +143,37 @@ describe('the wire actor', () => {
     }
     world.run();
     expect(world.peers[0]?.received).toMatchObject([{ type: 'membership.announce' }]);
+  });
+});
+
+describe('a commit notice on a port that can defer', () => {
+  const notice: Message = {
+    type: 'replica.prepare',
+    term: 1,
+    prevIndex: 1,
+    prevTerm: 1,
+    entries: [],
+    commit: 1,
+  };
+  const next = { ...notice, entries: [{ term: 1, command: { kind: 'term.open', leader: 'n1' } }] };
+
+  test.each([
+    ['is sent at the end of the turn', [notice], [notice]],
+    ['is replaced by the next entries', [notice, next], [next]],
+    ['precedes any other message', [notice, beat], [notice, beat]],
+    ['is sent before the port closes', [notice, 'stop'], [notice]],
+  ])('%s', async (_, steps, expected) => {
+    const deferred: (() => void)[] = [];
+    const world = await createWire({}, undefined, { defer: (run) => deferred.push(run) });
+    for (const message of steps) {
+      if (message === 'stop') world.wire.stop();
+      else world.send({ type: 'wire.send', to: ALL, message });
+    }
+    for (const run of deferred) run();
+    world.run();
+    const received = world.peers[0]?.received.toSorted((a, b) => a.counter - b.counter);
+    expect(received?.map(({ bytes }) => decode(bytes))).toMatchObject(
+      expected.map((message) => ({ message })),
+    );
   });
 });
