@@ -24,6 +24,7 @@ const listQuotes = (text: string): string[] =>
  */
 const FILES_OF_DETAILS = [
   // The reasons of alarms
+  'machines/cluster/alarms/',
   'machines/district/alarms/',
   'machines/cluster/consensus/lost-entries.ts',
   'machines/cluster/consensus/progress.ts',

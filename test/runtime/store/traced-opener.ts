@@ -80,7 +80,7 @@ export class TracedOpener {
 
   /** @param build The checkout whose `openLevelStore` runs. */
   constructor(build: string, directory: string, traceFile: string) {
-    this.#module = pathToFileURL(join(build, 'runtime/store/store-opening.ts')).href;
+    this.#module = pathToFileURL(join(build, 'runtime/district/store/district-store.ts')).href;
     this.#directory = directory;
     this.#traceFile = traceFile;
   }
