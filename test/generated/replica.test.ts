@@ -15,6 +15,15 @@ const timing = {
   retryMs: 600, repairMs: 200, leaseMs: 1000, clockDriftPpmMax: 1000, clockBoundMsMax: 200,
   rightHorizonMs: 45000, sequenceLeadMs: 1000, timeSyncMs: 2000, startUpRedMs: 2000,
 };
+const command = {
+  kind: 'district.admit', node: 'z', store: 'sz', links: [],
+  features: [
+    'orders', 'timetables', 'groupTiming', 'intersectionChanges', 'flashDisplays', 'turnHeads',
+    'stageAfterFlash', 'adaptiveSettings', 'mainStreetPriority', 'skipWithoutCall', 'roster',
+    'registers', 'freePlans', 'stretchedTimetables', 'timeBase', 'callCountdowns', 'ringSettings',
+    'quiet',
+  ],
+};
 
 const starts = {
   'a node': { id: 'b', store: 'sb', timing, stored: { base: null, first: 1, entries: [] } },
@@ -31,6 +40,41 @@ const starts = {
         },
       },
       first: 1, entries: [],
+    },
+  },
+  'a node that has stored its commit index': {
+    id: 'b', store: 'sb', timing, incarnation: 2,
+    stored: {
+      base: {
+        index: 0, term: 0,
+        state: {
+          voters: [
+            { node: 'a', store: 'sa' }, { node: 'b', store: 'sb' }, { node: 'c', store: 'sc' },
+          ],
+          members: [],
+        },
+      },
+      first: 1, entries: [{ term: 1, command: { kind: 'term.open', leader: 'a' } }],
+    },
+    storedCommit: { index: 1, term: 1 },
+  },
+  'an observer with a compacted log': {
+    id: 'b', store: 'sb', timing, isObserver: true, omitsHistory: true,
+    stored: {
+      base: {
+        index: 1, term: 1,
+        state: {
+          voters: [
+            { node: 'a', store: 'sa' }, { node: 'b', store: 'sb' }, { node: 'c', store: 'sc' },
+          ],
+          members: [],
+        },
+      },
+      first: 1,
+      entries: [
+        { term: 1, command: { kind: 'term.open', leader: 'a' } },
+        { term: 1, command: { kind: 'term.open', leader: 'a' } },
+      ],
     },
   },
 };
@@ -151,6 +195,9 @@ const events = {
   'detector.beat, commit 1, index 1, term 2': {
     ...usual['detector.beat'], term: 2, index: 1, commit: 1,
   },
+  'detector.beat, commit 1, index 1, term 3': {
+    ...usual['detector.beat'], term: 3, index: 1, commit: 1,
+  },
   'detector.beat, commit 1, index 2': { ...usual['detector.beat'], index: 2, commit: 1 },
   'detector.beat, commit 1, index 2, term 1': {
     ...usual['detector.beat'], term: 1, index: 2, commit: 1,
@@ -158,11 +205,24 @@ const events = {
   'detector.beat, commit 1, index 4, term 2': {
     ...usual['detector.beat'], term: 2, index: 4, commit: 1,
   },
+  'detector.beat, commit 1, term 1': { ...usual['detector.beat'], term: 1, commit: 1 },
+  'detector.beat, commit 2, from b, index 2, leader b, store sb, t': {
+    ...usual['detector.beat'], from: 'b', term: 2, leader: 'b', store: 'sb', index: 2, commit: 2,
+  },
+  'detector.beat, commit 2, index 1, term 1': {
+    ...usual['detector.beat'], term: 1, index: 1, commit: 2,
+  },
   'detector.beat, commit 2, index 2, leader b, term 1': {
     ...usual['detector.beat'], term: 1, leader: 'b', index: 2, commit: 2,
   },
+  'detector.beat, commit 2, index 2, term 1': {
+    ...usual['detector.beat'], term: 1, index: 2, commit: 2,
+  },
   'detector.beat, commit 2, index 2, term 2': {
     ...usual['detector.beat'], term: 2, index: 2, commit: 2,
+  },
+  'detector.beat, commit 3, from b, index 3, leader b, store sb, t': {
+    ...usual['detector.beat'], from: 'b', term: 1, leader: 'b', store: 'sb', index: 3, commit: 3,
   },
   'detector.beat, commit 3, from c, index 3, leader c, store sc, t': {
     ...usual['detector.beat'], term: 2, leader: 'c', store: 'sc', index: 3, commit: 3, from: 'c',
@@ -172,6 +232,9 @@ const events = {
   },
   'detector.beat, commit 3, index 3, term 2': {
     ...usual['detector.beat'], term: 2, index: 3, commit: 3,
+  },
+  'detector.beat, commit 3, index 4, term 1': {
+    ...usual['detector.beat'], term: 1, index: 4, commit: 3,
   },
   'detector.beat, from c, index 1, leader b, store sc, term 1': {
     ...usual['detector.beat'], term: 1, leader: 'b', store: 'sc', index: 1, from: 'c',
@@ -294,6 +357,7 @@ const events = {
   'replica.ack, from e, store se': { ...usual['replica.ack'], store: 'se', from: 'e' },
   'replica.ack, from z, store sz': { ...usual['replica.ack'], store: 'sz', from: 'z' },
   'replica.ack, index 2': { ...usual['replica.ack'], index: 2 },
+  'replica.ack, index 2, term 2': { ...usual['replica.ack'], term: 2, index: 2 },
   'replica.ack, store other': { ...usual['replica.ack'], store: 'other' },
   'replica.ack, term 2': { ...usual['replica.ack'], term: 2 },
   'replica.answer, ticket 2': { ...usual['replica.answer'], ticket: 2 },
@@ -306,7 +370,15 @@ const events = {
     data: 'a","store":"sa"},{"node":"b","store":"sb"},{"node":"c","store":"sc"}],"members":[]}',
   },
   'replica.chunk, data a","store":"sa"},{"node":"b","store":"sb"}, (3)': {
+    ...usual['replica.chunk'], term: 2, index: 3, offset: 20,
+    data: 'a","store":"sa"},{"node":"b","store":"sb"},{"node":"c","store":"sc"}],"members":[]}',
+  },
+  'replica.chunk, data a","store":"sa"},{"node":"b","store":"sb"}, (4)': {
     ...usual['replica.chunk'], term: 1, index: 2, offset: 20,
+    data: 'a","store":"sa"},{"node":"b","store":"sb"},{"node":"c","store":"sc"}],"members":[]}',
+  },
+  'replica.chunk, data a","store":"sa"},{"node":"b","store":"sb"}, (5)': {
+    ...usual['replica.chunk'], term: 2, index: 2, offset: 20,
     data: 'a","store":"sa"},{"node":"b","store":"sb"},{"node":"c","store":"sc"}],"members":[]}',
   },
   'replica.chunk, data {"voters":[{"node":"': {
@@ -317,6 +389,12 @@ const events = {
   },
   'replica.chunk, data {"voters":[{"node":", index 2, term 1': {
     ...usual['replica.chunk'], term: 1, index: 2, data: '{"voters":[{"node":"',
+  },
+  'replica.chunk, data {"voters":[{"node":", index 2, term 2': {
+    ...usual['replica.chunk'], term: 2, index: 2, data: '{"voters":[{"node":"',
+  },
+  'replica.chunk, data {"voters":[{"node":", index 3, term 2': {
+    ...usual['replica.chunk'], term: 2, index: 3, data: '{"voters":[{"node":"',
   },
   'replica.chunk, data {"voters":[{"node":", term 1': {
     ...usual['replica.chunk'], term: 1, data: '{"voters":[{"node":"',
@@ -341,6 +419,7 @@ const events = {
   'replica.chunk, index 2, term 1': { ...usual['replica.chunk'], term: 1, index: 2 },
   'replica.chunk, index 2, term 2': { ...usual['replica.chunk'], term: 2, index: 2 },
   'replica.chunk, index 2, term 3': { ...usual['replica.chunk'], term: 3, index: 2 },
+  'replica.chunk, index 3, term 2': { ...usual['replica.chunk'], term: 2, index: 3 },
   'replica.chunk, index 4, indexTerm 2, term 2': {
     ...usual['replica.chunk'], term: 2, index: 4, indexTerm: 2,
   },
@@ -373,6 +452,9 @@ const events = {
   },
   'replica.nack, index 2, no isMember, no lost, term 3': {
     type: 'replica.nack', term: 3, index: 2, from: 'a', group: 'g', incarnation: 1, bytes: 100,
+  },
+  'replica.nack, index 3, no isMember, no lost, term 3': {
+    type: 'replica.nack', term: 3, index: 3, from: 'a', group: 'g', incarnation: 1, bytes: 100,
   },
   'replica.nack, isMember false, no lost': {
     type: 'replica.nack', from: 'a', group: 'g', incarnation: 1, bytes: 100, term: 0, index: 0,
@@ -409,6 +491,10 @@ const events = {
     entries: [{ term: 1, command: { kind: 'term.open', leader: 'a' } }], commit: 1, from: 'c',
     group: 'g', incarnation: 1, bytes: 100,
   },
+  'replica.prepare, commit 1, entries 1 term.open, from c, prevIndex': {
+    ...usual['replica.prepare'], from: 'c', term: 1, prevIndex: 1, prevTerm: 1,
+    entries: [{ term: 1, command: { kind: 'term.open', leader: 'a' } }], commit: 1,
+  },
   'replica.prepare, commit 1, entries 1 term.open, hasMore true, pre': {
     ...usual['replica.prepare'], term: 1, prevIndex: 1, prevTerm: 1,
     entries: [{ term: 1, command: { kind: 'term.open', leader: 'a' } }], commit: 1, hasMore: true,
@@ -419,10 +505,14 @@ const events = {
     ordersInForce: [],
   },
   'replica.prepare, commit 1, entries 1 term.open, prevIndex 1, prev': {
-    ...usual['replica.prepare'], term: 2, prevIndex: 1, prevTerm: 1,
+    ...usual['replica.prepare'], prevIndex: 1, prevTerm: 1,
     entries: [{ term: 1, command: { kind: 'term.open', leader: 'a' } }], commit: 1,
   },
   'replica.prepare, commit 1, entries 1 term.open, prevIndex 1, prev (2)': {
+    ...usual['replica.prepare'], term: 2, prevIndex: 1, prevTerm: 1,
+    entries: [{ term: 1, command: { kind: 'term.open', leader: 'a' } }], commit: 1,
+  },
+  'replica.prepare, commit 1, entries 1 term.open, prevIndex 1, prev (3)': {
     ...usual['replica.prepare'], term: 1, prevIndex: 1, prevTerm: 2,
     entries: [{ term: 1, command: { kind: 'term.open', leader: 'a' } }], commit: 1,
   },
@@ -434,10 +524,53 @@ const events = {
     ...usual['replica.prepare'], term: 1,
     entries: [{ term: 1, command: { kind: 'term.open', leader: 'a' } }], commit: 1,
   },
+  'replica.prepare, commit 1, entries 2 preempt.call c 2 preempt.cal': {
+    type: 'replica.prepare', term: 2, prevIndex: 3, prevTerm: 2,
+    entries: [
+      {
+        term: 2, command: { kind: 'preempt.call', id: 'c', intersection: 'x', group: 'p', forS: 9 },
+      },
+      {
+        term: 2, command: { kind: 'preempt.call', id: 'c', intersection: 'x', group: 'p', forS: 9 },
+      },
+    ],
+    commit: 1, from: 'a', group: 'g', incarnation: 1, bytes: 100,
+  },
+  'replica.prepare, commit 1, entries 2 preempt.call c, from c, no o': {
+    type: 'replica.prepare', term: 3, prevIndex: 3, prevTerm: 2,
+    entries: [
+      {
+        term: 2, command: { kind: 'preempt.call', id: 'c', intersection: 'x', group: 'p', forS: 9 },
+      },
+    ],
+    commit: 1, from: 'c', group: 'g', incarnation: 1, bytes: 100,
+  },
+  'replica.prepare, commit 1, entries 2 preempt.call c, from c, no o (2)': {
+    type: 'replica.prepare', term: 2, prevIndex: 3, prevTerm: 2,
+    entries: [
+      {
+        term: 2, command: { kind: 'preempt.call', id: 'c', intersection: 'x', group: 'p', forS: 9 },
+      },
+    ],
+    commit: 1, from: 'c', group: 'g', incarnation: 1, bytes: 100,
+  },
+  'replica.prepare, commit 1, entries 2 preempt.call c, no ordersInF': {
+    type: 'replica.prepare', term: 2, prevIndex: 3, prevTerm: 2,
+    entries: [
+      {
+        term: 2, command: { kind: 'preempt.call', id: 'c', intersection: 'x', group: 'p', forS: 9 },
+      },
+    ],
+    commit: 1, from: 'a', group: 'g', incarnation: 1, bytes: 100,
+  },
   'replica.prepare, commit 1, entries 2 term.open, no ordersInForce,': {
     type: 'replica.prepare', term: 2, prevIndex: 0, prevTerm: 0,
     entries: [{ term: 2, command: { kind: 'term.open', leader: 'a' } }], commit: 1, from: 'a',
     group: 'g', incarnation: 1, bytes: 100,
+  },
+  'replica.prepare, commit 1, entries 2 term.open, prevTerm 1, term': {
+    ...usual['replica.prepare'], term: 2, prevTerm: 1,
+    entries: [{ term: 2, command: { kind: 'term.open', leader: 'a' } }], commit: 1,
   },
   'replica.prepare, commit 1, entries 2 voters.change, no ordersInFo': {
     type: 'replica.prepare', term: 2, prevIndex: 5, prevTerm: 2,
@@ -454,11 +587,11 @@ const events = {
     ],
     commit: 1, from: 'a', group: 'g', incarnation: 1, bytes: 100,
   },
-  'replica.prepare, commit 1, entries none, prevIndex 1': {
-    ...usual['replica.prepare'], prevIndex: 1, entries: [], commit: 1,
-  },
   'replica.prepare, commit 1, entries none, prevIndex 1, prevTerm 1,': {
     ...usual['replica.prepare'], term: 1, prevIndex: 1, prevTerm: 1, entries: [], commit: 1,
+  },
+  'replica.prepare, commit 1, entries none, prevIndex 1, prevTerm 1, (2)': {
+    ...usual['replica.prepare'], term: 2, prevIndex: 1, prevTerm: 1, entries: [], commit: 1,
   },
   'replica.prepare, commit 1, hasMore true, prevIndex 1': {
     ...usual['replica.prepare'], prevIndex: 1, commit: 1, hasMore: true,
@@ -466,9 +599,33 @@ const events = {
   'replica.prepare, commit 1, prevIndex 1, term 1': {
     ...usual['replica.prepare'], term: 1, prevIndex: 1, commit: 1,
   },
+  'replica.prepare, commit 2, entries 1 term.open, from b, prevIndex': {
+    ...usual['replica.prepare'], from: 'b', term: 1, prevIndex: 2, prevTerm: 1,
+    entries: [{ term: 1, command: { kind: 'term.open', leader: 'a' } }], commit: 2,
+  },
+  'replica.prepare, commit 2, entries 1 term.open, hasMore true, pre': {
+    ...usual['replica.prepare'], term: 1, prevIndex: 2, prevTerm: 1,
+    entries: [{ term: 1, command: { kind: 'term.open', leader: 'a' } }], commit: 2, hasMore: true,
+  },
   'replica.prepare, commit 2, entries 1 term.open, prevIndex 1, prev': {
     ...usual['replica.prepare'], term: 1, prevIndex: 1, prevTerm: 1,
     entries: [{ term: 1, command: { kind: 'term.open', leader: 'a' } }], commit: 2,
+  },
+  'replica.prepare, commit 2, entries 1 term.open, prevIndex 2, prev': {
+    ...usual['replica.prepare'], term: 1, prevIndex: 2, prevTerm: 1,
+    entries: [{ term: 1, command: { kind: 'term.open', leader: 'a' } }], commit: 2,
+  },
+  'replica.prepare, commit 2, entries 1 term.open, prevIndex 2, prev (2)': {
+    ...usual['replica.prepare'], term: 1, prevIndex: 2, prevTerm: 2,
+    entries: [{ term: 1, command: { kind: 'term.open', leader: 'a' } }], commit: 2,
+  },
+  'replica.prepare, commit 2, entries 1 term.open, prevIndex 3, prev': {
+    ...usual['replica.prepare'], term: 1, prevIndex: 3, prevTerm: 1,
+    entries: [{ term: 1, command: { kind: 'term.open', leader: 'a' } }], commit: 2,
+  },
+  'replica.prepare, commit 2, entries 2 term.open, prevIndex 1, prev': {
+    ...usual['replica.prepare'], term: 2, prevIndex: 1, prevTerm: 1,
+    entries: [{ term: 2, command: { kind: 'term.open', leader: 'a' } }], commit: 2,
   },
   'replica.prepare, commit 3, entries none, from c, no ordersInForce': {
     type: 'replica.prepare', term: 3, prevIndex: 2, prevTerm: 1, entries: [], commit: 3, from: 'c',
@@ -477,6 +634,58 @@ const events = {
   'replica.prepare, commit 3, entries none, no ordersInForce, prevIn': {
     type: 'replica.prepare', term: 2, prevIndex: 1, prevTerm: 1, entries: [], commit: 3, from: 'a',
     group: 'g', incarnation: 1, bytes: 100,
+  },
+  'replica.prepare, commit 4, entries 2 merge.record, no ordersInFor': {
+    type: 'replica.prepare', term: 2, prevIndex: 3, prevTerm: 2,
+    entries: [{ term: 2, command: { kind: 'merge.record', records: [] } }], commit: 4, from: 'a',
+    group: 'g', incarnation: 1, bytes: 100,
+  },
+  'replica.prepare, commit 4, entries 2 order.end, no ordersInForce,': {
+    type: 'replica.prepare', term: 2, prevIndex: 3, prevTerm: 2,
+    entries: [{ term: 2, command: { kind: 'order.end', intersection: 'x' } }], commit: 4, from: 'a',
+    group: 'g', incarnation: 1, bytes: 100,
+  },
+  'replica.prepare, commit 4, entries 2 preempt.call c 2 preempt.cal': {
+    type: 'replica.prepare', term: 2, prevIndex: 3, prevTerm: 2,
+    entries: [
+      {
+        term: 2, command: { kind: 'preempt.call', id: 'c', intersection: 'x', group: 'p', forS: 9 },
+      },
+      {
+        term: 2, command: { kind: 'preempt.call', id: 'c', intersection: 'x', group: 'p', forS: 9 },
+      },
+    ],
+    commit: 4, from: 'a', group: 'g', incarnation: 1, bytes: 100,
+  },
+  'replica.prepare, commit 4, entries 2 preempt.call c, no ordersInF': {
+    type: 'replica.prepare', term: 2, prevIndex: 3, prevTerm: 2,
+    entries: [
+      {
+        term: 2, command: { kind: 'preempt.call', id: 'c', intersection: 'x', group: 'p', forS: 9 },
+      },
+    ],
+    commit: 4, from: 'a', group: 'g', incarnation: 1, bytes: 100,
+  },
+  'replica.prepare, commit 4, entries 3 preempt.call c, from c, no o': {
+    type: 'replica.prepare', term: 3, prevIndex: 3, prevTerm: 2,
+    entries: [
+      {
+        term: 3, command: { kind: 'preempt.call', id: 'c', intersection: 'x', group: 'p', forS: 9 },
+      },
+    ],
+    commit: 4, from: 'c', group: 'g', incarnation: 1, bytes: 100,
+  },
+  'replica.prepare, commit 5, entries 2 preempt.call c 2 preempt.cal': {
+    type: 'replica.prepare', term: 2, prevIndex: 3, prevTerm: 2,
+    entries: [
+      {
+        term: 2, command: { kind: 'preempt.call', id: 'c', intersection: 'x', group: 'p', forS: 9 },
+      },
+      {
+        term: 2, command: { kind: 'preempt.call', id: 'c', intersection: 'x', group: 'p', forS: 9 },
+      },
+    ],
+    commit: 5, from: 'a', group: 'g', incarnation: 1, bytes: 100,
   },
   'replica.prepare, commit 5, entries 2 term.open, no ordersInForce,': {
     type: 'replica.prepare', term: 2, prevIndex: 2, prevTerm: 1,
@@ -497,10 +706,6 @@ const events = {
       },
     ],
     commit: 5, from: 'a', group: 'g', incarnation: 1, bytes: 100,
-  },
-  'replica.prepare, entries 1 term.open': {
-    ...usual['replica.prepare'],
-    entries: [{ term: 1, command: { kind: 'term.open', leader: 'a' } }],
   },
   'replica.prepare, entries 1 term.open 1 term.open, no ordersInForc': {
     type: 'replica.prepare', term: 2, prevIndex: 0, prevTerm: 0,
@@ -808,9 +1013,14 @@ const events = {
   'replica.prepare, prevIndex 1': { ...usual['replica.prepare'], prevIndex: 1 },
   'replica.prepare, prevTerm 1': { ...usual['replica.prepare'], prevTerm: 1 },
   'replica.prepare, term 1': { ...usual['replica.prepare'], term: 1 },
+  'replica.propose, command district.admit z, commit 1, from z, tick': {
+    ...usual['replica.propose'], ticket: 1, command, commit: 1, from: 'z',
+  },
+  'replica.propose, command district.admit z, commit 2, from z, tick': {
+    ...usual['replica.propose'], ticket: 1, command, commit: 2, from: 'z',
+  },
   'replica.propose, command district.admit z, ticket 1': {
-    ...usual['replica.propose'], ticket: 1,
-    command: { kind: 'district.admit', node: 'z', store: 'sz', links: [] },
+    ...usual['replica.propose'], ticket: 1, command,
   },
   'replica.propose, command district.dismiss z': {
     ...usual['replica.propose'], command: { kind: 'district.dismiss', node: 'z' },
@@ -869,9 +1079,25 @@ const events = {
       },
     },
   },
-  'replica.request, command district.admit z': {
+  'replica.request, command district.admit y': {
+    ...usual['replica.request'],
+    command: {
+      kind: 'district.admit', node: 'y', store: 'sy', links: [],
+      features: [
+        'orders', 'timetables', 'groupTiming', 'intersectionChanges', 'flashDisplays', 'turnHeads',
+        'stageAfterFlash', 'adaptiveSettings', 'mainStreetPriority', 'skipWithoutCall', 'roster',
+        'registers', 'freePlans', 'stretchedTimetables', 'timeBase', 'callCountdowns',
+        'ringSettings', 'quiet',
+      ],
+    },
+  },
+  'replica.request, command district.admit z': { ...usual['replica.request'], command },
+  'replica.request, command district.admit z (2)': {
     ...usual['replica.request'],
     command: { kind: 'district.admit', node: 'z', store: 'sz', links: [] },
+  },
+  'replica.request, command district.dismiss z': {
+    ...usual['replica.request'], command: { kind: 'district.dismiss', node: 'z' },
   },
   'replica.request, command preempt.clear': {
     ...usual['replica.request'], command: { kind: 'preempt.clear', id: '' },
@@ -1033,6 +1259,26 @@ given('a restarted node', `
     says replica.appended {index: 0, term: 0, matched: 0, commit: 0}
     says replica.configured {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store:
       sc}], index: 0}
+`);
+
+given('a node that has stored its commit index', `
+  starts in alone
+    stored = null; storedCommit = 1; term = 1; leader = null; base = {index: 0, term: 0, state:
+      {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}};
+      log = {offset: 0, offsetTerm: 0, entries: [{term: 1, command: {kind: term.open, leader: a}}]};
+      state = {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members:
+      []}; commit = 0; matched = 0; durable = 1; sent = 1; ticket = 0; writes = []; followers = {};
+      asked = []; nackedAt = null; serving = null; fetched = {index: 0, text: ""}
+`);
+
+given('an observer with a compacted log', `
+  starts in alone
+    stored = null; term = 1; leader = null; base = {index: 1, term: 1, state: {voters: [{node: a,
+      store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}; log = {offset: 1,
+      offsetTerm: 1, entries: [{term: 1, command: {kind: term.open, leader: a}}]}; state = {voters:
+      [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}; commit = 1;
+      matched = 1; durable = 2; sent = 2; ticket = 0; writes = []; followers = {}; asked = [];
+      nackedAt = null; serving = null; fetched = {index: 0, text: ""}
 `);
 
 given('a node; enrolment.replanned', `
@@ -1203,11 +1449,79 @@ given('a node; genesis.formed, no voters', `
   wait → stays; retry of catchingUp in 600 ms
 `);
 
-given('a node; election.advanced; genesis.formed', `
+given('a node that has stored its commit index; genesis.formed', `
   in backup
-  replica.prepare, entries 1 term.open → stays
-  detector.beat, term 1 → stays; leader = a; awaited = {term: 1, at: 0}
-  detector.beat → stays
+  replica.prepare, commit 1, entries 1 term.open, from c, prevIndex → stays
+    says replica.refused {peer: c, reason: "the leader lacks entries up to index 1 that b has
+      committed: a store was restored from an old backup. Erase no store. If this lasts, stop b and
+      run \`greenwave recover FILE b --data DIRECTORY\` on its host", code: entriesLost}
+    says replica.diverged {leaders: [c]}
+    says wire.send {to: c, message: replica.nack {term: 1, index: 1, lost: 1, isMember: true}}
+    staleLeaders = [c]
+  replica.prepare, commit 1, entries 1 term.open, prevIndex 1, prev → stays
+  replica.prepare, commit 1, entries none, prevIndex 1, prevTerm 1, → stays
+    says replica.appended {index: 1, term: 1, matched: 1, commit: 1}
+    says replica.behind {index: 1, term: 1, orders: [0123456789abcdef]}
+    says replica.committed {command: {kind: term.open, leader: a}, index: 1, term: 1, state:
+      {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
+    leader = a; commit = 1; matched = 1
+  replica.prepare, commit 1, entries 1 term.open, hasMore true, pre → stays
+    says replica.appended {index: 2, term: 1, matched: 2, commit: 1}
+    says storage.write {owner: replica, ticket: 1, puts: [{key: log/000000000002, value: {term: 1,
+      command: {kind: term.open, leader: a}}}], removes: [{from: log/000000000002, until: "log/~"}]}
+    says replica.behind {index: 1, term: 1, orders: [0123456789abcdef]}
+    says replica.committed {command: {kind: term.open, leader: a}, index: 1, term: 1, state:
+      {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
+    says wire.send {to: a, message: replica.nack {term: 1, index: 2}}
+    leader = a; log.entries = [{term: 1, command: {kind: term.open, leader: a}}, {term: 1, command:
+      {kind: term.open, leader: a}}]; commit = 1; matched = 2; ticket = 1; writes = [{ticket: 1,
+      index: 2}]; nackedAt = 0
+  detector.beat, commit 1, index 1, term 2 → stays
+    says wire.send {to: a, message: replica.nack {term: 2, index: 0}}
+    term = 2; leader = a; nackedAt = 0
+  detector.beat, commit 1, index 1 → stays
+  detector.beat, commit 1, term 1 → stays; leader = a; awaited = {term: 1, at: 0}
+  detector.beat, index 1, term 1 → stays
+    says wire.send {to: a, message: replica.nack {term: 1, index: 0}}
+    leader = a; nackedAt = 0
+`);
+
+given('an observer with a compacted log; genesis.formed', `
+  in backup
+  replica.prepare, commit 2, entries 1 term.open, from b, prevIndex → stays
+    says replica.appended {index: 2, term: 1, matched: 2, hasUnflushed: true, commit: 2}
+    says storage.write {owner: replica, ticket: 1, puts: [{key: log/000000000003, value: {term: 1,
+      command: {kind: term.open, leader: a}}}], removes: [{from: log/000000000003, until: "log/~"}]}
+    says replica.behind {index: 2, term: 1, orders: [0123456789abcdef]}
+    says replica.committed {command: {kind: term.open, leader: a}, index: 2, term: 1, state:
+      {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
+    leader = b; log.entries = [{term: 1, command: {kind: term.open, leader: a}}, {term: 1, command:
+      {kind: term.open, leader: a}}]; commit = 2; matched = 3; ticket = 1; writes = [{ticket: 1,
+      index: 3}]
+  replica.prepare, commit 2, entries 1 term.open, prevIndex 3, prev → stays
+    says wire.send {to: a, message: replica.nack {term: 1, index: 2, omitsHistory: true}}
+    leader = a; nackedAt = 0
+  replica.prepare, commit 2, entries 1 term.open, prevIndex 1, prev → stays
+    says replica.appended {index: 2, term: 1, matched: 2, commit: 2}
+    says wire.send {to: a, message: replica.ack {term: 1, store: sb, index: 2}}
+    says replica.behind {index: 2, term: 1, orders: [0123456789abcdef]}
+    says replica.committed {command: {kind: term.open, leader: a}, index: 2, term: 1, state:
+      {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
+    leader = a; commit = 2; matched = 2
+  replica.prepare, commit 2, entries 1 term.open, hasMore true, pre → stays
+    says replica.appended {index: 3, term: 1, matched: 3, commit: 2}
+    says storage.write {owner: replica, ticket: 1, puts: [{key: log/000000000003, value: {term: 1,
+      command: {kind: term.open, leader: a}}}], removes: [{from: log/000000000003, until: "log/~"}]}
+    says replica.behind {index: 2, term: 1, orders: [0123456789abcdef]}
+    says replica.committed {command: {kind: term.open, leader: a}, index: 2, term: 1, state:
+      {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
+    says wire.send {to: a, message: replica.nack {term: 1, index: 3, omitsHistory: true}}
+    leader = a; log.entries = [{term: 1, command: {kind: term.open, leader: a}}, {term: 1, command:
+      {kind: term.open, leader: a}}]; commit = 2; matched = 3; ticket = 1; writes = [{ticket: 1,
+      index: 3}]; nackedAt = 0
+  detector.beat, commit 2, index 2, term 1 → stays
+    says wire.send {to: a, message: replica.nack {term: 1, index: 1, omitsHistory: true}}
+    leader = a; nackedAt = 0
 `);
 
 given('a node; genesis.formed; election.elected', `
@@ -1438,12 +1752,6 @@ given('a node; genesis.formed; replica.prepare', `
     says replica.committed {command: {kind: term.open, leader: a}, index: 1, term: 0, state:
       {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
     commit = 1
-  replica.prepare, commit 1, entries none, prevIndex 1 → stays
-    says replica.appended {index: 1, term: 0, matched: 1, commit: 1}
-    says replica.behind {index: 1, term: 0, orders: [0123456789abcdef]}
-    says replica.committed {command: {kind: term.open, leader: a}, index: 1, term: 0, state:
-      {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
-    commit = 1
   replica.prepare, commit 1, hasMore true, prevIndex 1 → stays
     says replica.appended {index: 2, term: 0, matched: 2, commit: 1}
     says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000002, value: {term: 0,
@@ -1485,7 +1793,6 @@ given('a node; genesis.formed; replica.prepare, from c', `
     says replica.appended {index: 1, term: 0, matched: 0, commit: 0}
     says wire.send {to: a, message: replica.nack {term: 1, index: 0}}
     term = 1; leader = a; matched = 0; nackedAt = 0
-  detector.beat, index 1 → stays
 `);
 
 given('a node; genesis.formed, no voters; election.elected', `
@@ -1550,13 +1857,207 @@ given('a node; genesis.formed; replica.prepare, commit 1, entries 1 term.open, f
     term = 2; leader = null; staleLeaders = [a]
 `);
 
-given('a node; election.advanced; genesis.formed; replica.prepare, entries 1 term.open, term 2', `
-  in backup
-  detector.beat, commit 1, index 1, term 2 → stays
-    says replica.appended {index: 1, term: 1, matched: 1, commit: 1}
+given('a node that has stored its commit index; genesis.formed; election.elected', `
+  in primary
+  replica.ack, index 2 → stays
+    says replica.appended {index: 2, term: 1, matched: 2, commit: 1}
     says replica.committed {command: {kind: term.open, leader: a}, index: 1, term: 1, state:
       {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
-    commit = 1; awaited = {term: 2, at: 0}
+    commit = 1; followers.a = {store: sa, match: 2, beatIndex: -1}
+`);
+
+given('a node that has stored its commit index; genesis.formed; election.elected, leader a, term 2', `
+  in backup
+  replica.prepare, commit 1, entries 2 term.open, prevTerm 1, term → stays
+    says replica.refused {peer: a, reason: "the leader lacks entries up to index 1 that b has
+      committed: a store was restored from an old backup. Erase no store. If this lasts, stop b and
+      run \`greenwave recover FILE b --data DIRECTORY\` on its host", code: entriesLost}
+    says replica.diverged {leaders: [a]}
+    says wire.send {to: a, message: replica.nack {term: 2, index: 1, lost: 1, isMember: true}}
+    leader = null; staleLeaders = [a]
+  replica.prepare, commit 1, entries none, prevIndex 1, prevTerm 1, (2) → stays
+    says replica.appended {index: 1, term: 1, matched: 1, commit: 1}
+    says replica.behind {index: 1, term: 2, orders: [0123456789abcdef]}
+    says replica.committed {command: {kind: term.open, leader: a}, index: 1, term: 1, state:
+      {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
+    commit = 1; matched = 1
+  detector.beat, commit 1, index 1, term 3 → stays
+    says wire.send {to: a, message: replica.nack {term: 3, index: 0}}
+    term = 3; nackedAt = 0
+  replica.chunk, index 2, term 2 → stays
+    says replica.appended {index: 2, term: 1, matched: 2, commit: 2}
+    says storage.write {owner: replica, ticket: 1, puts: [{key: base, value: {index: 2, term: 1,
+      state: {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members:
+      []}}}], removes: [{from: log/000000000000, until: "log/~"}]}
+    says replica.restored {index: 2, term: 1, state: {voters: [{node: a, store: sa}, {node: b,
+      store: sb}, {node: c, store: sc}], members: []}}
+    says wire.send {to: a, message: replica.fetch {term: 2, index: 0, offset: 0}}
+    base.index = 2; base.term = 1; log.offset = 2; log.offsetTerm = 1; log.entries = []; commit = 2;
+      matched = 2; durable = 0; ticket = 1; writes = [{ticket: 1, index: 2}]
+`);
+
+given('a node that has stored its commit index; genesis.formed; replica.prepare, commit 1, entries 1 term.open, prevIndex 1, prev (2)', `
+  in backup
+  replica.prepare, commit 2, entries 2 term.open, prevIndex 1, prev → stays
+    says replica.refused {peer: a, reason: "the leader replaces entry 2, which it has sent in term
+      2"}
+  detector.beat, commit 2, index 2, term 2 → stays
+    says replica.appended {index: 2, term: 1, matched: 2, commit: 2}
+    says replica.committed {command: {kind: term.open, leader: a}, index: 2, term: 1, state:
+      {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
+    commit = 2; awaited = {term: 2, at: 0}
+`);
+
+given('a node that has stored its commit index; genesis.formed; replica.prepare, commit 1, entries 1 term.open, prevIndex 2, prev', `
+  in backup
+  replica.prepare, commit 1, entries 1 term.open, prevIndex 1, prev (2) → stays
+    says replica.appended {index: 2, term: 1, matched: 2, commit: 1}
+    says storage.write {owner: replica, ticket: 1, puts: [{key: log/000000000002, value: {term: 1,
+      command: {kind: term.open, leader: a}}}], removes: [{from: log/000000000002, until: "log/~"}]}
+    says replica.behind {index: 1, term: 2, orders: [0123456789abcdef]}
+    says replica.committed {command: {kind: term.open, leader: a}, index: 1, term: 1, state:
+      {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
+    term = 2; log.entries = [{term: 1, command: {kind: term.open, leader: a}}, {term: 1, command:
+      {kind: term.open, leader: a}}]; commit = 1; matched = 2; ticket = 1; writes = [{ticket: 1,
+      index: 2}]; nackedAt = null
+  replica.prepare, commit 1, entries none, prevIndex 1, prevTerm 1, → stays
+    says replica.appended {index: 1, term: 1, matched: 1, commit: 1}
+    says replica.behind {index: 1, term: 1, orders: [0123456789abcdef]}
+    says replica.committed {command: {kind: term.open, leader: a}, index: 1, term: 1, state:
+      {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
+    commit = 1; matched = 1; nackedAt = null
+  detector.beat, commit 1, index 1, term 2 → stays; term = 2
+`);
+
+given('a node that has stored its commit index; genesis.formed; replica.prepare, commit 2, entries 1 term.open, prevIndex 1, prev', `
+  in backup
+  replica.prepare, commit 2, entries 1 term.open, prevIndex 1, prev → stays
+    says wire.send {to: a, message: replica.ack {term: 1, store: sb, index: 1}}
+  detector.beat, commit 2, index 1, term 1 → stays
+`);
+
+given('an observer with a compacted log; election.advanced, term 2; genesis.formed', `
+  in backup
+  replica.prepare, commit 2, entries 2 term.open, prevIndex 1, prev → stays
+    says replica.appended {index: 2, term: 2, matched: 2, commit: 2}
+    says storage.write {owner: replica, ticket: 1, puts: [{key: log/000000000002, value: {term: 2,
+      command: {kind: term.open, leader: a}}}], removes: [{from: log/000000000002, until: "log/~"}]}
+    says replica.behind {index: 2, term: 2, orders: [0123456789abcdef]}
+    says replica.committed {command: {kind: term.open, leader: a}, index: 2, term: 2, state:
+      {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
+    leader = a; log.entries = [{term: 2, command: {kind: term.open, leader: a}}]; commit = 2;
+      matched = 2; durable = 1; ticket = 1; writes = [{ticket: 1, index: 2}]
+`);
+
+given('an observer with a compacted log; genesis.formed; election.elected, term 2', `
+  in primary
+  replica.nack, no lost, term 2 → stays
+    says wire.send {to: a, message: replica.chunk {term: 2, index: 1, indexTerm: 1, offset: 0,
+      total: 103, data:
+      "{\\"voters\\":[{\\"node\\":\\"a\\",\\"store\\":\\"sa\\"},{\\"node\\":\\"b\\",\\"store\\":\\"sb\\"},{\\"node\\":\\"c\\",\\"store\\":\\"sc\\"}],\\"members\\":[]}"}}
+    serving = {index: 1, term: 1, text:
+      "{\\"voters\\":[{\\"node\\":\\"a\\",\\"store\\":\\"sa\\"},{\\"node\\":\\"b\\",\\"store\\":\\"sb\\"},{\\"node\\":\\"c\\",\\"store\\":\\"sc\\"}],\\"members\\":[]}"};
+      servedBefore = []
+`);
+
+given('an observer with a compacted log; genesis.formed; election.elected, leader a, term 2', `
+  in backup
+  replica.prepare, commit 2, entries 2 term.open, prevIndex 1, prev → stays
+    says replica.appended {index: 2, term: 2, matched: 2, commit: 2}
+    says storage.write {owner: replica, ticket: 1, puts: [{key: log/000000000002, value: {term: 2,
+      command: {kind: term.open, leader: a}}}], removes: [{from: log/000000000002, until: "log/~"}]}
+    says replica.behind {index: 2, term: 2, orders: [0123456789abcdef]}
+    says replica.committed {command: {kind: term.open, leader: a}, index: 2, term: 2, state:
+      {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
+    log.entries = [{term: 2, command: {kind: term.open, leader: a}}]; commit = 2; matched = 2;
+      durable = 1; ticket = 1; writes = [{ticket: 1, index: 2}]
+  replica.chunk, index 3, term 2 → stays
+    says replica.appended {index: 3, term: 1, matched: 3, commit: 3}
+    says storage.write {owner: replica, ticket: 1, puts: [{key: base, value: {index: 3, term: 1,
+      state: {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members:
+      []}}}], removes: [{from: log/000000000000, until: "log/~"}]}
+    says replica.restored {index: 3, term: 1, state: {voters: [{node: a, store: sa}, {node: b,
+      store: sb}, {node: c, store: sc}], members: []}}
+    says wire.send {to: a, message: replica.fetch {term: 2, index: 0, offset: 0, chars: 16384,
+      omitsHistory: true}}
+    base.index = 3; log.offset = 3; log.entries = []; commit = 3; matched = 3; durable = 0; ticket =
+      1; writes = [{ticket: 1, index: 3}]
+  replica.chunk, data {"voters":[{"node":", index 3, term 2 → catchingUp
+    says wire.send {to: a, message: replica.fetch {term: 2, index: 3, offset: 20, chars: 16384,
+      omitsHistory: true}}
+    says wire.send {to: a, message: replica.fetch {term: 2, index: 3, offset: 20, chars: 16384,
+      omitsHistory: true}}
+    fetched.index = 3; fetched.text = "{\\"voters\\":[{\\"node\\":\\""; fetched.at = 0
+    retry of catchingUp in 600 ms
+  replica.chunk, data a","store":"sa"},{"node":"b","store":"sb"}, (3) → stays
+    says wire.send {to: a, message: replica.fetch {term: 2, index: 0, offset: 0, chars: 16384,
+      omitsHistory: true}}
+`);
+
+given('an observer with a compacted log; genesis.formed; replica.prepare, commit 2, entries 1 term.open, prevIndex 2, prev', `
+  in backup
+  detector.beat, commit 3, index 3, term 2 → stays
+    says replica.appended {index: 3, term: 1, matched: 2, commit: 2}
+    says wire.send {to: a, message: replica.nack {term: 2, index: 2, omitsHistory: true}}
+    term = 2; matched = 2; nackedAt = 0
+  detector.beat, commit 3, index 4, term 1 → stays
+    says replica.appended {index: 3, term: 1, matched: 3, commit: 3}
+    says replica.committed {command: {kind: term.open, leader: a}, index: 3, term: 1, state:
+      {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
+    says wire.send {to: a, message: replica.nack {term: 1, index: 3, omitsHistory: true}}
+    commit = 3; nackedAt = 0
+`);
+
+given('an observer with a compacted log; genesis.formed; replica.prepare, commit 2, entries 1 term.open, from b, prevIndex', `
+  in backup
+  election.elected, term 2 → primary
+    says replica.appended {index: 4, term: 2, matched: 4, commit: 2}
+    says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000004, value: {term: 2,
+      command: {kind: term.open, leader: b, origin: {cluster: b476ba26b21f44a8, term: 2}}}}],
+      removes: [{from: log/000000000004, until: "log/~"}]}
+    says wire.send {to: *, message: replica.prepare {term: 2, prevIndex: 3, prevTerm: 1, entries:
+      [{term: 2, command: {kind: term.open, leader: b, origin: {cluster: b476ba26b21f44a8, term:
+      2}}}], commit: 2}}
+    term = 2; log.entries = [{term: 1, command: {kind: term.open, leader: a}}, {term: 1, command:
+      {kind: term.open, leader: a}}, {term: 2, command: {kind: term.open, leader: b, origin:
+      {cluster: b476ba26b21f44a8, term: 2}}}]; matched = 4; sent = 4; ticket = 2; writes = [{ticket:
+      1, index: 3}, {ticket: 2, index: 4}]
+  election.elected → primary
+    says replica.appended {index: 4, term: 1, matched: 4, commit: 2}
+    says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000004, value: {term: 1,
+      command: {kind: term.open, leader: b, origin: {cluster: df5bec3e2c2f955b, term: 1}}}}],
+      removes: [{from: log/000000000004, until: "log/~"}]}
+    says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 3, prevTerm: 1, entries:
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: df5bec3e2c2f955b, term:
+      1}}}], commit: 2}}
+    log.entries = [{term: 1, command: {kind: term.open, leader: a}}, {term: 1, command: {kind:
+      term.open, leader: a}}, {term: 1, command: {kind: term.open, leader: b, origin: {cluster:
+      df5bec3e2c2f955b, term: 1}}}]; matched = 4; sent = 4; ticket = 2; writes = [{ticket: 1, index:
+      3}, {ticket: 2, index: 4}]
+  detector.beat, commit 3, from b, index 3, leader b, store sb, t → stays
+    says replica.appended {index: 2, term: 1, matched: 2, hasUnflushed: true, commit: 3}
+    says replica.committed {command: {kind: term.open, leader: a}, index: 3, term: 1, state:
+      {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
+    commit = 3
+`);
+
+given('an observer with a compacted log; genesis.formed; replica.prepare, commit 2, entries 1 term.open, prevIndex 1, prev', `
+  in backup
+  replica.prepare, commit 2, entries 1 term.open, prevIndex 2, prev (2) → stays
+    says replica.refused {peer: a, reason: "the leader lacks entries up to index 2 that b has
+      committed: a store was restored from an old backup. Erase no store. If this lasts, stop b and
+      run \`greenwave recover FILE b --data DIRECTORY\` on its host", code: entriesLost}
+    says replica.diverged {leaders: [a]}
+    says wire.send {to: a, message: replica.nack {term: 1, index: 2, lost: 2, isMember: false}}
+    leader = null; staleLeaders = [a]
+  replica.prepare, commit 2, entries 1 term.open, hasMore true, pre → stays
+    says replica.appended {index: 3, term: 1, matched: 3, commit: 2}
+    says storage.write {owner: replica, ticket: 1, puts: [{key: log/000000000003, value: {term: 1,
+      command: {kind: term.open, leader: a}}}], removes: [{from: log/000000000003, until: "log/~"}]}
+    says wire.send {to: a, message: replica.nack {term: 1, index: 3, omitsHistory: true}}
+    log.entries = [{term: 1, command: {kind: term.open, leader: a}}, {term: 1, command: {kind:
+      term.open, leader: a}}]; matched = 3; ticket = 1; writes = [{ticket: 1, index: 3}]; nackedAt =
+      0
 `);
 
 given('a node; genesis.formed; election.elected × 2', `
@@ -1648,9 +2149,9 @@ given('a node; genesis.formed; election.elected; node.stopping', `
     says replica.appended {index: 1, term: 1, matched: 0, commit: 0}
     leader = a; matched = 0
     no drain of draining.waiting
-  replica.prepare, commit 1, entries 1 term.open, prevIndex 1, prev → stays
-  replica.prepare, commit 1, entries 1 term.open, prevIndex 2, prev → stays
   replica.prepare, commit 1, entries 1 term.open, prevIndex 1, prev (2) → stays
+  replica.prepare, commit 1, entries 1 term.open, prevIndex 2, prev → stays
+  replica.prepare, commit 1, entries 1 term.open, prevIndex 1, prev (3) → stays
   replica.prepare, commit 1, entries none, prevIndex 1, prevTerm 1, → stays
   replica.prepare, commit 2, entries 1 term.open, prevIndex 1, prev → stays
   replica.prepare, commit 1, entries 1 term.open, ordersInForce non → stays
@@ -1714,7 +2215,7 @@ given('a node; genesis.formed; election.elected; node.stopping', `
   merge.part → stays
   replica.chunk, index 2, term 1 → stays
   replica.chunk, data {"voters":[{"node":", index 2, term 1 → stays
-  replica.chunk, data a","store":"sa"},{"node":"b","store":"sb"}, (3) → stays
+  replica.chunk, data a","store":"sa"},{"node":"b","store":"sb"}, (4) → stays
   replica.chunk, index 0, term 1 → stays
   replica.answer → stays
   replica.answer, ticket 2 → stays
@@ -1884,6 +2385,103 @@ given('a restarted node; genesis.formed; replica.prepare; replica.chunk, data {"
     no retry of catchingUp
 `);
 
+given('a node that has stored its commit index; genesis.formed; election.elected, term 2; detector.beat, commit 2, from b, index 2, leader b, store sb, t', `
+  in primary
+  election.elected, term 3 → stays
+    says replica.appended {index: 3, term: 3, matched: 3, commit: 0}
+    says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000003, value: {term: 3,
+      command: {kind: term.open, leader: b, origin: {cluster: 4b1bdb29a6631d5d, term: 3}}}}],
+      removes: [{from: log/000000000003, until: "log/~"}]}
+    says wire.send {to: *, message: replica.prepare {term: 3, prevIndex: 2, prevTerm: 2, entries:
+      [{term: 3, command: {kind: term.open, leader: b, origin: {cluster: 4b1bdb29a6631d5d, term:
+      3}}}], commit: 0}}
+    term = 3; log.entries = [{term: 1, command: {kind: term.open, leader: a}}, {term: 2, command:
+      {kind: term.open, leader: b, origin: {cluster: 4b1bdb29a6631d5d, term: 2}}}, {term: 3,
+      command: {kind: term.open, leader: b, origin: {cluster: 4b1bdb29a6631d5d, term: 3}}}]; matched
+      = 3; sent = 3; ticket = 2; writes = [{ticket: 1, index: 2}, {ticket: 2, index: 3}];
+      followers.b = null
+  election.elected, term 2 → stays
+    says replica.appended {index: 3, term: 2, matched: 3, commit: 0}
+    says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000003, value: {term: 2,
+      command: {kind: term.open, leader: b, origin: {cluster: 4b1bdb29a6631d5d, term: 2}}}}],
+      removes: [{from: log/000000000003, until: "log/~"}]}
+    says wire.send {to: *, message: replica.prepare {term: 2, prevIndex: 2, prevTerm: 2, entries:
+      [{term: 2, command: {kind: term.open, leader: b, origin: {cluster: 4b1bdb29a6631d5d, term:
+      2}}}], commit: 0}}
+    log.entries = [{term: 1, command: {kind: term.open, leader: a}}, {term: 2, command: {kind:
+      term.open, leader: b, origin: {cluster: 4b1bdb29a6631d5d, term: 2}}}, {term: 2, command:
+      {kind: term.open, leader: b, origin: {cluster: 4b1bdb29a6631d5d, term: 2}}}]; matched = 3;
+      sent = 3; ticket = 2; writes = [{ticket: 1, index: 2}, {ticket: 2, index: 3}]; followers.b =
+      null
+  detector.beat, commit 2, from b, index 2, leader b, store sb, t → stays
+    says wire.send {to: b, message: replica.prepare {term: 2, prevIndex: 0, prevTerm: 0, entries:
+      [{term: 1, command: {kind: term.open, leader: a}}, {term: 2, command: {kind: term.open,
+      leader: b, origin: {cluster: 4b1bdb29a6631d5d, term: 2}}}], commit: 0}}
+`);
+
+given('a node that has stored its commit index; genesis.formed; election.elected, term 2; replica.ack, index 2, term 2', `
+  in primary
+  storage.written, ticket 1 → stays
+    says replica.appended {index: 2, term: 2, matched: 2, commit: 2}
+    says replica.committed {command: {kind: term.open, leader: a}, index: 1, term: 1, state:
+      {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
+    says replica.committed of 317 characters, digest 875bce00ccc6858b
+    says wire.send {to: *, message: replica.prepare {term: 2, prevIndex: 2, prevTerm: 2, entries:
+      [], commit: 2}}
+    state.registers = {cluster: 4b1bdb29a6631d5d, term: 2, count: 0, records: [], held: [],
+      conflicts: []}; commit = 2; durable = 2; writes = []
+`);
+
+given('a node that has stored its commit index; genesis.formed; election.elected; node.stopping', `
+  in draining.waiting
+  replica.ack, index 2 → draining.drained
+    says replica.appended {index: 2, term: 1, matched: 2, commit: 1}
+    says replica.committed {command: {kind: term.open, leader: a}, index: 1, term: 1, state:
+      {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
+    says replica.drained {holders: [a]}
+    commit = 1; followers.a = {store: sa, match: 2, beatIndex: -1}
+    no drain of draining.waiting
+  replica.ack → stays
+    says replica.appended {index: 2, term: 1, matched: 2, commit: 1}
+    says replica.committed {command: {kind: term.open, leader: a}, index: 1, term: 1, state:
+      {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
+    commit = 1; followers.a = {store: sa, match: 1, beatIndex: -1}
+`);
+
+given('a node that has stored its commit index; genesis.formed; election.elected, leader a, term 2; replica.chunk, data {"voters":[{"node":", index 2, term 2', `
+  in catchingUp
+  replica.chunk, data a","store":"sa"},{"node":"b","store":"sb"}, (5) → backup
+    says replica.appended {index: 2, term: 1, matched: 2, commit: 2}
+    says storage.write {owner: replica, ticket: 1, puts: [{key: base, value: {index: 2, term: 1,
+      state: {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members:
+      []}}}], removes: [{from: log/000000000000, until: "log/~"}]}
+    says replica.restored {index: 2, term: 1, state: {voters: [{node: a, store: sa}, {node: b,
+      store: sb}, {node: c, store: sc}], members: []}}
+    base.index = 2; base.term = 1; log.offset = 2; log.offsetTerm = 1; log.entries = []; commit = 2;
+      matched = 2; durable = 0; ticket = 1; writes = [{ticket: 1, index: 2}]; fetched.index = 0;
+      fetched.text = ""; fetched.at = null
+    no retry of catchingUp
+`);
+
+given('an observer with a compacted log; genesis.formed; election.elected, term 2; node.stopping', `
+  in draining.waiting
+  replica.nack, no lost, term 2 → stays
+    says wire.send {to: a, message: replica.chunk {term: 2, index: 1, indexTerm: 1, offset: 0,
+      total: 103, data:
+      "{\\"voters\\":[{\\"node\\":\\"a\\",\\"store\\":\\"sa\\"},{\\"node\\":\\"b\\",\\"store\\":\\"sb\\"},{\\"node\\":\\"c\\",\\"store\\":\\"sc\\"}],\\"members\\":[]}"}}
+    serving = {index: 1, term: 1, text:
+      "{\\"voters\\":[{\\"node\\":\\"a\\",\\"store\\":\\"sa\\"},{\\"node\\":\\"b\\",\\"store\\":\\"sb\\"},{\\"node\\":\\"c\\",\\"store\\":\\"sc\\"}],\\"members\\":[]}"};
+      servedBefore = []
+`);
+
+given('an observer with a compacted log; genesis.formed; election.elected, leader a, term 2; replica.chunk, data {"voters":[{"node":", index 3, term 2', `
+  in catchingUp
+  wait → stays
+    says wire.send {to: a, message: replica.fetch {term: 2, index: 3, offset: 20, chars: 16384,
+      omitsHistory: true}}
+    retry of catchingUp in 600 ms
+`);
+
 given('a node; genesis.formed; election.elected × 2; node.stopping', `
   in draining.waiting
   election.elected, term 2 → stays
@@ -2026,30 +2624,6 @@ given('a node; genesis.formed; election.elected; replica.request × 2', `
 given('a node; genesis.formed; election.elected; storage.written, ticket 1; replica.ack', `
   in primary
   election.advanced, term 2 → backup; term = 2; leader = null
-  election.elected, term 2 → stays
-    says replica.appended {index: 2, term: 2, matched: 2, commit: 1}
-    says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000002, value: {term: 2,
-      command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term: 2}}}}],
-      removes: [{from: log/000000000002, until: "log/~"}]}
-    says wire.send {to: *, message: replica.prepare {term: 2, prevIndex: 1, prevTerm: 1, entries:
-      [{term: 2, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
-      2}}}], commit: 1}}
-    term = 2; log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
-      df65ec3e2c37e9e0, term: 1}}}, {term: 2, command: {kind: term.open, leader: b, origin:
-      {cluster: df65ec3e2c37e9e0, term: 2}}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket:
-      2, index: 2}]; followers.a = null
-  election.elected → stays
-    says replica.appended {index: 2, term: 1, matched: 2, commit: 1}
-    says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000002, value: {term: 1,
-      command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term: 1}}}}],
-      removes: [{from: log/000000000002, until: "log/~"}]}
-    says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 1, prevTerm: 1, entries:
-      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
-      1}}}], commit: 1}}
-    log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
-      df65ec3e2c37e9e0, term: 1}}}, {term: 1, command: {kind: term.open, leader: b, origin:
-      {cluster: df65ec3e2c37e9e0, term: 1}}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket:
-      2, index: 2}]; followers.a = null
   election.elected, leader a, term 2 → backup; term = 2; leader = a
   election.elected, leader a → backup; leader = a
   node.stopping → draining.drained; says replica.drained {holders: [a]}
@@ -2104,8 +2678,13 @@ given('a node; genesis.formed; election.elected; storage.written, ticket 1; repl
       a term], transient: false}}
     says replica.refused {peer: a, reason: term.open: only a new leader can open a term}
   replica.propose, command district.admit z, ticket 1 → stays
-    says wire.send of 510 characters, digest 652afa75a8d02472
-    says replica.refused of 455 characters, digest f39a670bcea80cc3
+    says replica.appended {index: 2, term: 1, matched: 2, commit: 1}
+    says storage.write of 471 characters, digest 216717ab0998c19a
+    says wire.send of 439 characters, digest c15c4943ec0e2014
+    says wire.send {to: a, message: replica.answer {ticket: 1, problems: [], transient: false,
+      index: 2}}
+    log.entries = 433 characters, digest e21e2908fe43198a; matched = 2; sent = 2; ticket = 2; writes
+      = [{ticket: 2, index: 2}]
   replica.request, command actor.commit → stays
     says replica.appended {index: 2, term: 1, matched: 2, commit: 1}
     says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000002, value: {term: 1,
@@ -2149,6 +2728,10 @@ given('a node; genesis.formed; election.elected; storage.written, ticket 1; repl
       committed: a store was restored from an old backup. Erase no store. If this lasts, stop a and
       run \`greenwave recover FILE a --data DIRECTORY\` on its host", code: entriesLost}
   merge.part, store other → stays
+  replica.request, command district.admit z (2) → stays
+    says replica.answered of 494 characters, digest 52c22465dc3beb0e
+  replica.request, command district.dismiss z → stays
+    says replica.answered {owner: x, ticket: 1, problems: [z is not a member], transient: false}
 `);
 
 given('a restarted node; genesis.formed; election.elected, leader a; replica.chunk, data {"voters":[{"node":", term 1; election.advanced, term 2', `
@@ -2478,6 +3061,49 @@ given('a node; genesis.formed; replica.prepare, commit 1, entries 1 term.open 1 
     says wire.send {to: c, message: replica.nack {term: 3, index: 1, lost: 1, isMember: true}}
     term = 3; leader = null; matched = 1; staleLeaders = [c]
   replica.prepare, from c, no ordersInForce, term 1 → stays
+  replica.prepare, commit 4, entries 2 preempt.call c, no ordersInF → stays
+    says replica.appended {index: 4, term: 2, matched: 4, commit: 4}
+    says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000004, value: {term: 2,
+      command: {kind: preempt.call, id: c, intersection: x, group: p, forS: 9}}}], removes: [{from:
+      log/000000000004, until: "log/~"}]}
+    says replica.committed {command: {kind: term.open, leader: a}, index: 2, term: 1, state:
+      {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
+    says replica.committed {command: {kind: term.open, leader: a}, index: 3, term: 2, state:
+      {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
+    says replica.committed {command: {kind: preempt.call, id: c, intersection: x, group: p, forS:
+      9}, index: 4, term: 2, state: {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c,
+      store: sc}], members: []}}
+    log.entries = [{term: 1, command: {kind: term.open, leader: a}}, {term: 1, command: {kind:
+      term.open, leader: a}}, {term: 2, command: {kind: term.open, leader: a}}, {term: 2, command:
+      {kind: preempt.call, id: c, intersection: x, group: p, forS: 9}}]; commit = 4; matched = 4;
+      ticket = 2; writes = [{ticket: 2, index: 4}]
+  replica.prepare, commit 1, entries 2 preempt.call c, from c, no o → stays
+    says replica.appended {index: 4, term: 2, matched: 4, commit: 1}
+    says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000004, value: {term: 2,
+      command: {kind: preempt.call, id: c, intersection: x, group: p, forS: 9}}}], removes: [{from:
+      log/000000000004, until: "log/~"}]}
+    term = 3; leader = c; log.entries = [{term: 1, command: {kind: term.open, leader: a}}, {term: 1,
+      command: {kind: term.open, leader: a}}, {term: 2, command: {kind: term.open, leader: a}},
+      {term: 2, command: {kind: preempt.call, id: c, intersection: x, group: p, forS: 9}}]; matched
+      = 4; ticket = 2; writes = [{ticket: 2, index: 4}]
+  replica.prepare, commit 1, entries 2 preempt.call c, from c, no o (2) → stays
+  replica.prepare, commit 4, entries 2 merge.record, no ordersInFor → stays
+    says replica.appended {index: 4, term: 2, matched: 4, commit: 4}
+    says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000004, value: {term: 2,
+      command: {kind: merge.record, records: []}}}], removes: [{from: log/000000000004, until:
+      "log/~"}]}
+    says replica.committed {command: {kind: term.open, leader: a}, index: 2, term: 1, state:
+      {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
+    says replica.committed {command: {kind: term.open, leader: a}, index: 3, term: 2, state:
+      {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
+    says replica.committed {command: {kind: merge.record, records: []}, index: 4, term: 2, state:
+      {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
+    says replica.restored {index: 4, term: 2, state: {voters: [{node: a, store: sa}, {node: b,
+      store: sb}, {node: c, store: sc}], members: []}}
+    log.entries = [{term: 1, command: {kind: term.open, leader: a}}, {term: 1, command: {kind:
+      term.open, leader: a}}, {term: 2, command: {kind: term.open, leader: a}}, {term: 2, command:
+      {kind: merge.record, records: []}}]; commit = 4; matched = 4; ticket = 2; writes = [{ticket:
+      2, index: 4}]
 `);
 
 given('a node; genesis.formed; replica.prepare, commit 1, entries 1 term.open 1 term.open 2 term', `
@@ -2672,10 +3298,8 @@ given('a node; genesis.formed, voters b; election.elected', `
 given('a node; genesis.formed; election.elected; storage.written, ticket 1; replica.request, command district.admit z; storage.written, ticket 2', `
   in primary
   replica.ack → stays
-    says replica.appended {index: 1, term: 1, matched: 1, commit: 1}
+    says replica.appended {index: 2, term: 1, matched: 2, commit: 1}
     says replica.committed of 317 characters, digest 4205cadc10f00465
-    says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 1, prevTerm: 1, entries:
-      [], commit: 1}}
     state.registers = {cluster: df65ec3e2c37e9e0, term: 1, count: 0, records: [], held: [],
       conflicts: []}; commit = 1; followers.a = {store: sa, match: 1, beatIndex: -1}
 `);
@@ -2683,6 +3307,14 @@ given('a node; genesis.formed; election.elected; storage.written, ticket 1; repl
 given('a node; genesis.formed; election.elected; storage.written, ticket 1; replica.request, command district.admit z; storage.written, ticket 2; replica.ack', `
   in primary
   replica.ack, index 2 → stays
+    says replica.appended {index: 2, term: 1, matched: 2, commit: 2}
+    says replica.committed of 851 characters, digest 94df86314708d5de
+    says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 2, prevTerm: 1, entries:
+      [], commit: 2}}
+    state.members = [{node: z, store: sz, links: [], features: [orders, timetables, groupTiming,
+      intersectionChanges, flashDisplays, turnHeads, stageAfterFlash, adaptiveSettings,
+      mainStreetPriority, skipWithoutCall, roster, registers, freePlans, stretchedTimetables,
+      timeBase, callCountdowns, ringSettings, quiet]}]; commit = 2; followers.a.match = 2
 `);
 
 given('a node; genesis.formed; election.elected; storage.written, ticket 1; replica.request, command district.admit z; storage.written, ticket 2; replica.ack; replica.ack, index 2', `
@@ -2692,7 +3324,7 @@ given('a node; genesis.formed; election.elected; storage.written, ticket 1; repl
 
 given('a node; genesis.formed; election.elected; storage.written, ticket 1; replica.request, command district.admit z; storage.written, ticket 2; replica.ack; replica.ack, index 2; replica.ack', `
   in primary
-  replica.ack, store other → stays; followers.a.store = other
+  replica.ack, store other → stays; followers.a.store = other; followers.a.match = 1
 `);
 
 given('a node; genesis.formed; election.elected; election.lost, reason r', `
@@ -2980,7 +3612,10 @@ given('a node; genesis.formed; election.elected; storage.written, ticket 1; repl
 given('a node; genesis.formed; election.elected; storage.written, ticket 1; replica.ack; replica.fetch, from c, offset 0, term 1; replica.request, command district.admit z; storage.written, ticket 2; replica.ack, index 2', `
   in primary
   replica.fetch, from c, offset 0, term 1 → stays
-    says wire.send of 355 characters, digest 25de13835a34be52
+    says wire.send of 720 characters, digest 08ae8b3064772032
+    serving.index = 2; serving.text = 614 characters, digest b6a2e416a281b9d1; servedBefore =
+      [{index: 1, term: 1, text:
+      "{\\"voters\\":[{\\"node\\":\\"a\\",\\"store\\":\\"sa\\"},{\\"node\\":\\"b\\",\\"store\\":\\"sb\\"},{\\"node\\":\\"c\\",\\"store\\":\\"sc\\"}],\\"members\\":[],\\"registers\\":{\\"cluster\\":\\"df65ec3e2c37e9e0\\",\\"term\\":1,\\"count\\":0,\\"records\\":[],\\"held\\":[],\\"conflicts\\":[]}}"}]
   replica.fetch, from c, index 1, term 1 → stays
     says wire.send of 349 characters, digest 2698e00d347f0925
   replica.fetch, from c, index 2, term 1 → stays
@@ -2989,7 +3624,9 @@ given('a node; genesis.formed; election.elected; storage.written, ticket 1; repl
 
 given('a node; genesis.formed; election.elected; storage.written, ticket 1; replica.ack; replica.request, command district.admit z', `
   in primary
-  node.stopping → draining.drained; says replica.drained {holders: [a]}
+  node.stopping → draining.waiting
+    says wire.send of 439 characters, digest c15c4943ec0e2014
+    drain of draining.waiting in 250 ms
 `);
 
 given('a node; genesis.formed, voters b; election.elected; storage.written, ticket 1', `
@@ -3163,4 +3800,71 @@ given('a node; genesis.formed; election.elected; storage.written, ticket 1; repl
 given('a node; genesis.formed; election.elected; storage.written, ticket 1; replica.ack; merge.part; stall 3000', `
   in primary
   merge.part, part 1 → stays
+`);
+
+given('a node; genesis.formed; election.elected; storage.written, ticket 1; replica.ack; replica.request, command district.admit z; replica.request, command district.admit y; replica.request, command timetable.set', `
+  in primary
+  replica.propose, command district.admit z, commit 1, from z, tick → stays
+    says wire.send {to: z, message: replica.answer {ticket: 1, problems: [], transient: false,
+      index: 2}}
+  replica.propose, command district.admit z, commit 2, from z, tick → stays
+    says wire.send {to: z, message: replica.answer {ticket: 1, problems: [], transient: false,
+      index: 5}}
+    log.entries = 1181 characters, digest f55f4077fcaf7bb1; matched = 5
+`);
+
+given('a node; genesis.formed; replica.prepare, commit 1, entries 1 term.open 1 term.open 2 term; storage.written, ticket 1; replica.prepare, commit 1, entries 2 preempt.call c, no ordersInF; stall 100; replica.prepare, commit 1, entries 2 preempt.call c 2 preempt.cal', `
+  in backup
+  replica.prepare, commit 1, entries 2 preempt.call c 2 preempt.cal → stays
+    says wire.send {to: a, message: replica.ack {term: 2, store: sb, index: 3}}
+  replica.prepare, commit 4, entries 2 preempt.call c 2 preempt.cal → stays
+    says replica.appended {index: 5, term: 2, matched: 5, commit: 4}
+    says wire.send {to: a, message: replica.ack {term: 2, store: sb, index: 3}}
+    says replica.committed {command: {kind: term.open, leader: a}, index: 2, term: 1, state:
+      {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
+    says replica.committed {command: {kind: term.open, leader: a}, index: 3, term: 2, state:
+      {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
+    says replica.committed {command: {kind: preempt.call, id: c, intersection: x, group: p, forS:
+      9}, index: 4, term: 2, state: {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c,
+      store: sc}], members: []}, appendedAtMs: 0}
+    commit = 4; appendTimes = [{index: 5, term: 2, at: 100}]
+  replica.prepare, commit 5, entries 2 preempt.call c 2 preempt.cal → stays
+    says replica.appended {index: 5, term: 2, matched: 5, commit: 5}
+    says wire.send {to: a, message: replica.ack {term: 2, store: sb, index: 3}}
+    says replica.committed {command: {kind: term.open, leader: a}, index: 2, term: 1, state:
+      {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
+    says replica.committed {command: {kind: term.open, leader: a}, index: 3, term: 2, state:
+      {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
+    says replica.committed {command: {kind: preempt.call, id: c, intersection: x, group: p, forS:
+      9}, index: 4, term: 2, state: {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c,
+      store: sc}], members: []}, appendedAtMs: 0}
+    says replica.committed {command: {kind: preempt.call, id: c, intersection: x, group: p, forS:
+      9}, index: 5, term: 2, state: {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c,
+      store: sc}], members: []}, appendedAtMs: 100}
+    commit = 5; appendTimes = []
+  replica.prepare, commit 4, entries 3 preempt.call c, from c, no o → stays
+    says replica.appended {index: 4, term: 3, matched: 4, commit: 4}
+    says storage.write {owner: replica, ticket: 4, puts: [{key: log/000000000004, value: {term: 3,
+      command: {kind: preempt.call, id: c, intersection: x, group: p, forS: 9}}}], removes: [{from:
+      log/000000000004, until: "log/~"}]}
+    says replica.committed {command: {kind: term.open, leader: a}, index: 2, term: 1, state:
+      {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
+    says replica.committed {command: {kind: term.open, leader: a}, index: 3, term: 2, state:
+      {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
+    says replica.committed {command: {kind: preempt.call, id: c, intersection: x, group: p, forS:
+      9}, index: 4, term: 3, state: {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c,
+      store: sc}], members: []}}
+    term = 3; leader = c; log.entries = [{term: 1, command: {kind: term.open, leader: a}}, {term: 1,
+      command: {kind: term.open, leader: a}}, {term: 2, command: {kind: term.open, leader: a}},
+      {term: 3, command: {kind: preempt.call, id: c, intersection: x, group: p, forS: 9}}]; commit =
+      4; matched = 4; ticket = 4; writes = [{ticket: 2, index: 3}, {ticket: 3, index: 3}, {ticket:
+      4, index: 4}]; appendTimes = [{index: 5, term: 2, at: 100}]
+`);
+
+given('a node; genesis.formed; replica.prepare, commit 1, entries 1 term.open 1 term.open 2 term; storage.written, ticket 1; replica.prepare, commit 4, entries 2 order.end, no ordersInForce,; election.elected, term 3', `
+  in primary
+  replica.nack, index 3, no isMember, no lost, term 3 → stays
+    says wire.send {to: a, message: replica.prepare {term: 3, prevIndex: 3, prevTerm: 2, entries:
+      [{term: 2, command: {kind: order.end, intersection: x}}, {term: 3, command: {kind: term.open,
+      leader: b, origin: {cluster: 5533142f08f987c2, term: 3}}}], commit: 4, ordersInForce: []}}
 `);

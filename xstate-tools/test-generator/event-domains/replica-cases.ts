@@ -4,11 +4,12 @@
  */
 
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
+import { REQUIRED_FEATURES } from '../../../protocol/cluster/required-features.ts';
 import type { Command } from '../../../protocol/district/log/log-commands.ts';
 import { voter } from '../event-domain.ts';
 import type { Move } from '../machine-run.ts';
 import { grantOrderedFlash, grantRight, openTimescale } from './rights.ts';
-import { admit, messageFrom, receive, self, stall, state, timing } from './shared-values.ts';
+import { member, messageFrom, receive, self, stall, state, timing } from './shared-values.ts';
 
 type Moves = readonly Move[];
 
@@ -45,6 +46,12 @@ const elect = (leader: string, term: number) => receive({ type: 'election.electe
 const written = (ticket: number) => receive({ type: 'storage.written', owner: 'replica', ticket });
 const request = (command: Command) =>
   receive({ type: 'replica.request', owner: 'x', ticket: 1, command });
+/** The leader would refuse a node without the required features. */
+const admit = (node: string): Command => ({
+  kind: 'district.admit',
+  ...member(node),
+  features: [...REQUIRED_FEATURES],
+});
 const voterChange = (nodes: string): Command => ({
   kind: 'voters.change',
   voters: votersOf(nodes),
@@ -338,6 +345,56 @@ const stateTransfers = [
   [...established, transferPart('z', {}), stall(3000), transferPart('z', { part: 1 })],
 ];
 
+const proposeAdmission = (commit: number) =>
+  message('z', 'replica.propose', { ticket: 1, command: admit('z'), commit });
+/** An admission is appended again only if its node has applied the earlier one. */
+const admissions = [
+  ...tryEach(
+    [...established, request(admit('z')), request(admit('y')), request(retried)],
+    [proposeAdmission(1), proposeAdmission(2)],
+  ),
+  ...tryEach(established, [
+    request({ kind: 'district.admit', ...member('z') }),
+    request({ kind: 'district.dismiss', node: 'z' }),
+  ]),
+];
+
+const call: Command = { kind: 'preempt.call', id: 'c', intersection: 'x', group: 'p', forS: 9 };
+const appendCall = (from: string, term: number, terms: number[], commit = 1) =>
+  append(from, term, [3, 2], terms, { command: call, commit });
+/** A follower knows when a timed entry was appended only if it received the entry while that was new. */
+const timedEntries = [
+  ...tryEach(follower, [
+    appendCall('a', 2, [2], 4),
+    appendCall('c', 3, [2]),
+    appendCall('c', 2, [2]),
+  ]),
+  ...tryEach(
+    [...follower, appendCall('a', 2, [2]), stall(100), appendCall('a', 2, [2, 2])],
+    [
+      appendCall('a', 2, [2, 2]),
+      appendCall('a', 2, [2, 2], 4),
+      appendCall('a', 2, [2, 2], 5),
+      appendCall('c', 3, [3], 4),
+    ],
+  ),
+];
+
+/** Entries that are sent again may need a description, or may replace the whole state. */
+const orderEnd: Command = { kind: 'order.end', intersection: 'x' };
+const specialEntries = [
+  [
+    ...follower,
+    append('a', 2, [3, 2], [2], { command: orderEnd, commit: 4 }),
+    elect('b', 3),
+    nack(3, { term: 3 }),
+  ],
+  [
+    ...follower,
+    append('a', 2, [3, 2], [2], { command: { kind: 'merge.record', records: [] }, commit: 4 }),
+  ],
+];
+
 export const replicaCases: readonly Moves[] = [
   ...logMatching,
   ...leaderHeartbeats,
@@ -348,4 +405,7 @@ export const replicaCases: readonly Moves[] = [
   ...snapshots,
   ...lostEntries,
   ...stateTransfers,
+  ...admissions,
+  ...timedEntries,
+  ...specialEntries,
 ];

@@ -52,6 +52,18 @@ export const replica: EventDomain = {
       ...self,
       stored: { base: { index: 0, term: 0, state }, first: 1, entries: [] },
     },
+    'a node that has stored its commit index': {
+      ...self,
+      incarnation: 2,
+      stored: { base: { index: 0, term: 0, state }, first: 1, entries: [entry(1)] },
+      storedCommit: { index: 1, term: 1 },
+    },
+    'an observer with a compacted log': {
+      ...self,
+      isObserver: true,
+      omitsHistory: true,
+      stored: { base: { index: 1, term: 1, state }, first: 1, entries: [entry(1), entry(1)] },
+    },
   },
   leaves: ['replica.request', 'replica.chunk', 'replica.answer', 'merge.part'],
   values: {
