@@ -9,10 +9,12 @@ import { memberStateMachine } from '../../machines/cluster/member/state-machine.
 import { memberMachine, memberMachines } from '../../machines/member.ts';
 import { clusterAlarms } from '../../protocol/cluster/alarm-rules.ts';
 import { decode, encode } from '../../protocol/cluster/codec.ts';
-import type { State } from '../../protocol/cluster/log-commands.ts';
+import type { BusEvent } from '../../protocol/cluster/event.ts';
+import { clusterCommands, type State } from '../../protocol/cluster/log-commands.ts';
 import { type Message, messages } from '../../protocol/cluster/messages.ts';
 import { REQUIRED_FEATURES } from '../../protocol/cluster/required-features.ts';
 import { AlarmTracker } from '../alarm-list/alarm-tracker.ts';
+import type { TimestampedEvent } from '../bus/bus.ts';
 import type { Store } from '../io/storage.ts';
 import { RequestClient } from '../requests/request-client.ts';
 import { CLUSTER_SENDER_RULES } from '../wire/sender-rules.ts';
@@ -73,6 +75,7 @@ export const createMember = (
     input,
     machines,
     protocol: { messages, senders: CLUSTER_SENDER_RULES, decode, encode },
+    filter: skipApplicationEntries,
     wireHooks: { complete: createLogDescriber(store, () => wiring.stateOf('replica')?.context) },
   });
   const lifecycle = createLifecycle(wiring, options);
@@ -100,6 +103,16 @@ export const createMember = (
     watch: wiring.watch,
   };
 };
+
+/** These follow only the cluster's commands. `enrolment` and `electorate` also need every index. */
+const CLUSTER_STATE_READERS: ReadonlySet<string> = new Set(['contract', 'migration', 'lease']);
+
+/** Saves three steps of statecharts on each member for each of the application's commits. */
+const skipApplicationEntries = (receiver: string, event: TimestampedEvent) =>
+  CLUSTER_STATE_READERS.has(receiver) && isApplicationEntry(event as BusEvent) ? undefined : event;
+
+const isApplicationEntry = (event: BusEvent): boolean =>
+  event.type === 'replica.committed' && !Object.hasOwn(clusterCommands, event.command.kind);
 
 const describeEnd = ({ log, base }: Replica) => {
   const lastIndex = lastIndexOf(log);

@@ -39,8 +39,10 @@ export interface NodeParts {
   readonly protocol: Protocol;
   readonly wireHooks: WireHooks;
   readonly clockReader?: ClockReader;
-  /** Returns what an actor receives in place of an event. */
-  readonly filter?: ((receiver: string, event: TimestampedEvent) => TimestampedEvent) | undefined;
+  /** Returns what an actor receives in place of an event, or undefined for nothing. */
+  readonly filter?:
+    | ((receiver: string, event: TimestampedEvent) => TimestampedEvent | undefined)
+    | undefined;
   readonly trace?: Trace | undefined;
   /** Receives the errors that an operator should see. */
   readonly logError?: (message: string) => void;
@@ -83,7 +85,13 @@ export class Wiring {
       }),
       receiver: (name) => {
         const actor = this.supervisor.system.get(name);
-        return actor && filter ? { send: (event) => actor.send(filter(name, event)) } : actor;
+        if (!actor || !filter) return actor;
+        return {
+          send: (event) => {
+            const filtered = filter(name, event);
+            if (filtered) actor.send(filtered);
+          },
+        };
       },
       now: clock.now,
       trace: parts.trace,

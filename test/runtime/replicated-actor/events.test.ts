@@ -65,6 +65,18 @@ describe('an event', () => {
     expect(leader.actor.getSnapshot().replication.revision).toBeLessThan(6);
   });
 
+  test('advances the commit index of the electorate, but does not reach the lease', async () => {
+    const { cluster, leader } = await startReplicas(list);
+    const node = cluster.nodes.get(leader.id);
+    const readIndices = () => [
+      node?.getSnapshot('electorate')?.context.commit ?? 0,
+      node?.getSnapshot('lease')?.context.commit.index,
+    ];
+    const [electorate = 0, lease] = readIndices();
+    await cluster.await(commit(leader.actor, add(1)));
+    expect(readIndices()).toEqual([electorate + 1, lease]);
+  });
+
   test('has one result on all members, although the machine is not deterministic', async () => {
     const { cluster, follower } = await startReplicas(list);
     const { context } = await cluster.await(commit(follower.actor, { type: 'draw' }));
