@@ -127,11 +127,16 @@ test.skipIf(!hasPreviousRelease())(
     const { groups, alarms } = await district.status();
     expect([groups.map(({ view }) => view), alarms]).toEqual([[['n1', 'n2', 'n3']], []]);
     const checker = createSafetyChecker(district.file.intersections);
-    for (const { lines } of [...district.drivers.values()].flat()) {
-      for (const line of lines) if (line.kind === 'lamps') checker.see(line);
+    for (const drivers of district.drivers.values()) {
+      const shown = drivers.flatMap(({ lines }) => lines).filter((line) => line.kind === 'lamps');
+      for (const line of shown) checker.see(line);
+      // The number of lines depends on the host's speed, but every signal must have cycled.
+      expect(shown.flatMap(({ lamps }) => Object.values(lamps))).toEqual(
+        expect.arrayContaining(['green', 'amber', 'red']),
+      );
     }
     expect(checker.verdict().unsafe).toEqual([]);
-    expect(checker.verdict().lines).toBeGreaterThan(300);
+    expect(checker.verdict().lines).toBeGreaterThan(0);
     await give('previous', 'retire x3');
   },
 );
