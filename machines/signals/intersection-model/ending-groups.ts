@@ -24,7 +24,7 @@ import {
 
 export interface EndingOptions extends TrapOptions {
   readonly atMs: number;
-  /** Wanted greens that must be interrupted in any case. */
+  /** Greens that must end in any case, even if they are wanted. */
   readonly interrupted?: readonly string[];
 }
 
@@ -35,6 +35,7 @@ export const findEndingGroups = (
   wanted: Stage,
   options: EndingOptions,
 ): Set<string> => {
+  const { interrupted = [] } = options;
   const table = timingTableOf(intersection);
   const lit = [...table.groups.keys()].filter((id) => openGreenOf(times, id));
   const isPermissive = (id: string) => openGreenOf(times, id)?.lamp === 'greenPermissive';
@@ -52,7 +53,7 @@ export const findEndingGroups = (
     openGreenOf(times, id)?.lamp === 'green' &&
     lampIn(wanted, id) === 'greenPermissive';
   const ending = new Set([
-    ...(options.interrupted ?? []),
+    ...interrupted,
     ...lit.filter((id) => !lampIn(wanted, id) || yieldsToNewWalk(id) || losesArrow(id)),
     ...findGroupsLosingProtection(
       intersection,
@@ -64,6 +65,7 @@ export const findEndingGroups = (
     table.groups.get(id)?.group.head === 'flashingYellowArrow' &&
     !yieldsToNewWalk(id) &&
     !lampIn(wanted, id) &&
+    !interrupted.includes(id) &&
     greenGroupsOf(wanted).every((other) =>
       table.conflicts.allows(id, true, other, !wanted.green.includes(other)),
     );
@@ -79,11 +81,16 @@ export const findEndingGroups = (
         ending.add(turn);
     }
   }
-  // An arrow stays on only if no other turn, for which it is the oncoming traffic, ends.
+  // An arrow stays on only if no other turn, for which it is the oncoming traffic, ends. Otherwise
+  // it ends like any turn, together with its own oncoming traffic.
   const isTrapping = (id: string) =>
     [...ending].some((turn) => !held.includes(turn) && oncomingOf(turn).includes(id));
-  for (const id of held.filter((one) => !isTrapping(one))) ending.delete(id);
-  return ending;
+  const trapping = held.filter(isTrapping);
+  if (trapping.length === 0) return ending.difference(new Set(held));
+  return findEndingGroups(intersection, times, wanted, {
+    ...options,
+    interrupted: [...interrupted, ...trapping],
+  });
 };
 
 /**

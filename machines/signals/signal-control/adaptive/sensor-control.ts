@@ -25,7 +25,7 @@ import {
 } from '../actuated/actuated-coordination.ts';
 import { GREEN_DELAY_MS_MAX } from '../stages/clearance-hold.ts';
 import { type ControllerState, plannedMinGreenMs, TIMER_MARGIN_MS } from '../stages/splits.ts';
-import type { StartedGreen } from '../stages/stage-change.ts';
+import { STAGE_MS_MIN, type StartedGreen } from '../stages/stage-change.ts';
 import {
   advanceFreeRings,
   begin,
@@ -152,7 +152,8 @@ const limitEndMs = ({ stage, times }: StartedGreen, untilMs: number): number => 
 const withFirstEnd = (intersection: Intersection, green: StartedGreen, leadMs: number): Green => {
   const { stage, fromMs, times } = green;
   const greenMs = Math.max(plannedMinGreenMs(intersection, stage), EXTENSION_LEADS * leadMs);
-  const untilMs = limitEndMs(green, fromMs + greenMs);
+  // A continuing walk can end before the stage starts, which still needs time to send the next one.
+  const untilMs = Math.max(limitEndMs(green, fromMs + greenMs), fromMs + STAGE_MS_MIN);
   return { stage, fromMs, times, untilMs, hold: { rule: 'minimumGreen' } };
 };
 

@@ -13,7 +13,6 @@ import { greenGroupsOf } from '../../../../protocol/district/queries.ts';
 import {
   type GreenTimes,
   lampIn,
-  lastGreenOf,
   openGreenOf,
   pruneGreenTimes,
   withLast,
@@ -64,16 +63,22 @@ const computeDelayMs = (
 ): number => {
   const { groups, conflicts } = timingTableOf(intersection);
   const delaysMs = edges.flatMap(({ group, lamp, atMs }) =>
-    [...groups.values()].flatMap((other) => {
-      const last = lastGreenOf(times, other.id);
-      if (lamp === null || !last || last.untilMs === null) return [];
-      const [wasPermissive, isPermissive] = [last.lamp, lamp].map((one) => one !== 'green');
-      const isConflict = !conflicts.allows(other.id, !!wasPermissive, group, !!isPermissive);
-      const { amberMs, intergreensMs } = timingAfter(other, last);
-      const ownMs = amberMs + (other.group.minRedS ?? 0) * 1000;
-      const waitMs = other.id === group ? ownMs : isConflict && intergreensMs.get(group);
-      return waitMs ? [last.untilMs + waitMs - untilMs - atMs] : [];
-    }),
+    [...groups.values()].flatMap((other) =>
+      // A protected green that has turned permissive is not the last one, but has its intergreens.
+      (times[other.id] ?? []).flatMap((green, k, greens) => {
+        if (lamp === null || green.untilMs === null) return [];
+        const isConflict = !conflicts.allows(
+          other.id,
+          green.lamp !== 'green',
+          group,
+          lamp !== 'green',
+        );
+        const { amberMs, intergreensMs } = timingAfter(other, green);
+        const ownMs = k === greens.length - 1 && amberMs + (other.group.minRedS ?? 0) * 1000;
+        const waitMs = other.id === group ? ownMs : isConflict && intergreensMs.get(group);
+        return waitMs ? [green.untilMs + waitMs - untilMs - atMs] : [];
+      }),
+    ),
   );
   const shortfallsMs = edges.flatMap(({ group, lamp, atMs }) => {
     const open = lamp === null && openGreenOf(times, group);

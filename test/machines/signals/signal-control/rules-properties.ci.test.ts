@@ -32,6 +32,9 @@ const findFailures = (run: RandomRun): string[] => {
 };
 
 test.each<[number, Control, string]>([
+  [167, 'adaptive', 'the only green of a stage is a walk that ends before the stage starts'],
+  [345, 'coordinated', 'a flashing yellow arrow must end, as the oncoming traffic of another turn'],
+  [348, 'fixed', 'a program resumes soon after a protected green has turned permissive'],
   [443, 'adaptive', 'a sequence arrives while a lamp change is overdue'],
   [515, 'adaptive', 'a through green ends before its permissive turn becomes protected'],
   [2053, 'coordinated', 'changes that are decided together delay a group near its waiting limit'],
