@@ -142,8 +142,12 @@ const findLateStarts = (intersection: Intersection, { atMs, before, after }: Ste
         openGreenOf(before, other.id)?.lamp === 'greenPermissive' &&
         !path.includes(other.id),
     );
+    const scheduledEndsMs = adjacentPairsOf(intersection)
+      .flatMap(([turn, through]) => (through === id && before[turn]) || [])
+      .flatMap(({ lamp, untilMs }) => (lamp === 'greenPermissive' && untilMs) || []);
     return Math.max(
       Math.max(atMs, last.fromMs) + flashingGreenS * 1000,
+      ...scheduledEndsMs.map((ms) => ms - amberS * 1000),
       last.sinceMs + minGreenS * 1000,
       ...oncoming.map((other) => earliestEndMs(other, [...path, id])),
       ...turns.map((turn) => earliestEndMs(turn, [...path, id]) - amberS * 1000),
