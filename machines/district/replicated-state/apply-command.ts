@@ -7,7 +7,10 @@
 import { HISTORY_MAX, readAudit } from '../../../protocol/cluster/audit.ts';
 import type { Emitted, InboundMessage } from '../../../protocol/district/events/event.ts';
 import { formatStoredCommand } from '../../../protocol/district/log/command-traits.ts';
-import { type DecodedCommand, decodeCommand } from '../../../protocol/district/log/decoded-command.ts';
+import {
+  type DecodedCommand,
+  decodeCommand,
+} from '../../../protocol/district/log/decoded-command.ts';
 import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import { createInitialState } from '../../cluster/commands/cluster-commands.ts';
 import { isRefusal, memoiseApply, type Refusal } from '../../cluster/state-machine.ts';
