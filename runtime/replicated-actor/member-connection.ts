@@ -14,7 +14,7 @@ import { memberRoleMachine } from '../cluster-member/member-role.ts';
 import { runMember } from '../cluster-member/member-run.ts';
 import { readReplica } from '../departure/cluster-view.ts';
 import type { FencingToken } from './fencing-token.ts';
-import { watchVote } from './vote-watch.ts';
+import { lacksSecondVoter, watchVote } from './vote-watch.ts';
 
 export interface MemberOptions extends ClusterMemberInput {
   /** The directory of this member's store. */
@@ -69,7 +69,7 @@ export const connect = (
   const onCreated = (created: MemberNode) => {
     node = created;
     created.watch(watch);
-    watchVote(created, listeners.onVoteChanged);
+    watchVote(created, expect, listeners.onVoteChanged);
   };
   const leave = runMember(
     JSON.stringify([cluster, id]),
@@ -89,8 +89,10 @@ export const connect = (
   );
   return {
     send: (message, to) => node?.send(message, to),
-    propose: (command, onRefused) =>
-      void node?.propose(command).then(({ problems }) => problems.length > 0 && onRefused()),
+    propose: (command, onRefused) => {
+      if (node && lacksSecondVoter(node, expect)) onRefused();
+      else void node?.propose(command).then(({ problems }) => problems.length > 0 && onRefused());
+    },
     close: () => {
       isClosed = true;
       role.stop();

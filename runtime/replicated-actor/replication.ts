@@ -196,7 +196,8 @@ export class Replication {
 
   #publish(update: Omit<Update, 'replication'>): void {
     const revision = this.#committed?.revision ?? 0;
-    const replication = { leader: this.#leader, revision, isVoter: this.#isVoter };
+    // The vote can be reported just before the first state.
+    const replication = { leader: this.#leader, revision, isVoter: this.#isVoter && revision > 0 };
     this.#options.onUpdate({ ...update, replication });
   }
 

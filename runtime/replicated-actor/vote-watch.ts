@@ -25,6 +25,15 @@ const CAUSES = new Set<BusEvent['type']>([
   'detector.storeChanged',
 ]);
 
+/**
+ * True if an event would be on one disk only, although more members are expected. A cluster is in
+ * that state after `expect` was raised or after 0.11.0 has led it, until a second member votes.
+ */
+export const lacksSecondVoter = ({ getSnapshot }: Node, expect: number): boolean => {
+  const replica = readReplica(getSnapshot);
+  return expect > 1 && replica !== undefined && votersOf(replica).voters.length === 1;
+};
+
 const hasCurrentVote = ({ getSnapshot }: Node, leaderCommit: number): boolean => {
   const [replica, election] = [readReplica(getSnapshot), getSnapshot('election')?.context];
   if (!replica || !election?.leader || election.isCopy) return false;
@@ -37,17 +46,22 @@ const hasCurrentVote = ({ getSnapshot }: Node, leaderCommit: number): boolean =>
 };
 
 /** Calls `onChange` for one incarnation, first with false. */
-export const watchVote = (node: Node, onChange: (isVoter: boolean) => void): void => {
+export const watchVote = (
+  node: Node,
+  expect: number,
+  onChange: (isVoter: boolean) => void,
+): void => {
   /** The commit index in the leader's message that made this member follow it. */
   let leaderCommit = 0;
   let last = false;
+  const isReady = () => hasCurrentVote(node, leaderCommit) && !lacksSecondVoter(node, expect);
   onChange(last);
   node.watch((event: BusEvent) => {
     if (event.type === 'replica.prepare' || event.type === 'detector.beat') {
       const isFromLeader = event.type === 'replica.prepare' || event.leader === event.from;
       if (isFromLeader && node.getSnapshot('election')?.context.leader !== event.from)
         leaderCommit = Math.max(leaderCommit, event.commit);
-    } else if (CAUSES.has(event.type) && hasCurrentVote(node, leaderCommit) !== last) {
+    } else if (CAUSES.has(event.type) && isReady() !== last) {
       last = !last;
       onChange(last);
     }

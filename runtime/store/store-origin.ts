@@ -2,9 +2,10 @@
  * Keeps the file `ORIGIN` beside a store, which limits the harm of a restored backup. Raft assumes that
  * no voter forgets a vote or an entry, and a backup has forgotten both.
  *
- * - The file names the inode and the birth time of the store's file `CONFIRMED`. A copy has others,
- *   so it is recognised until it is adopted. A snapshot of a whole volume keeps both, and is not
- *   recognised.
+ * - The file names the inode and the birth time of the store's file `CONFIRMED`, which differ in a
+ *   copy. It also states when it was written, because a restore in place keeps those two, but sets the
+ *   file's change time. A copy is recognised until it is adopted. A snapshot of a whole volume keeps
+ *   all three, and is not recognised.
  * - The file has the last commit index that the member knew, so that the member recognises a leader
  *   without those entries also after a restart.
  *
@@ -24,11 +25,14 @@ export const ORIGIN_FILE = 'ORIGIN';
 const RECORD_BYTES = 256;
 /** The commits within this time after a write share the next one. */
 const WRITE_INTERVAL_MS = 10;
+/** Allows for a write that waits for a thread, and for the clock of a file server. */
+const CHANGE_TIME_TOLERANCE_MS = 2000;
 
 interface OriginRecord extends Pick<StoreOrigin, 'commit'> {
   readonly store: string;
   /** Identifies the file `CONFIRMED` of the original. It is absent if that is unknown. */
   readonly file?: string | undefined;
+  readonly writtenAtMs?: number;
 }
 
 const identifyFile = (directory: string): string | undefined => {
@@ -40,14 +44,19 @@ const identifyFile = (directory: string): string | undefined => {
   }
 };
 
-/** Returns undefined if the store has no record. An unreadable one names no file, like that of a copy. */
+/**
+ * Returns undefined if the store has no record. One that is unreadable, or that another program has
+ * written, names no file, like that of a copy.
+ */
 const readRecord = (path: string, store: string): OriginRecord | undefined => {
   try {
     const text = readFileSync(path, 'utf8').trimEnd();
     if (text === '') return undefined;
     // The checksum shows that this module has written the value.
     const record = (decodeRecord(text)?.value as OriginRecord | undefined) ?? { store };
-    return record.store === store ? record : undefined;
+    if (record.store !== store) return undefined;
+    const lateMs = statSync(path).ctimeMs - (record.writtenAtMs ?? 0);
+    return lateMs > CHANGE_TIME_TOLERANCE_MS ? { ...record, file: undefined } : record;
   } catch (error) {
     return (error as NodeJS.ErrnoException).code === 'ENOENT' ? undefined : { store };
   }
@@ -67,7 +76,8 @@ export const openStoreOrigin = (directory: string, store: string): StoreOrigin =
   const write = async () => {
     isQueued = false;
     handle ??= await open(path, constants.O_WRONLY | constants.O_CREAT, 0o600);
-    await handle.write(encodeRecord({ write: 0, value: record }).padEnd(RECORD_BYTES), 0);
+    const value = { ...record, writtenAtMs: Date.now() };
+    await handle.write(encodeRecord({ write: 0, value }).padEnd(RECORD_BYTES), 0);
     if (!isClosed) await wait(WRITE_INTERVAL_MS);
   };
   const update = (changes: Partial<OriginRecord>) => {

@@ -64,7 +64,33 @@ test.each([2, 1])('one of two members acknowledges nothing (expect: %i)', async 
   await expect(result).rejects.toMatchObject({ outcome: 'unknown' });
 });
 
+test('a sole voter that expects more members acknowledges nothing until a second one votes', async () => {
+  const { cluster, leader, add, read } = await found('a');
+  await add(leader);
+  cluster.crash(leader);
+  cluster.expect = 2;
+  const restarted = cluster.start('a');
+  const result = cluster.await(commit(restarted.actor, { type: 'add' }, { timeoutMs: 10_000 }));
+  await expect(result).rejects.toMatchObject({ outcome: 'unknown' });
+  expect(isVoter(restarted)).toBe(false);
+  expect(await read(cluster.start('b'))).toBe(2);
+});
+
 describe('`isVoter`', () => {
+  test('is never true in a snapshot that lacks the state', async () => {
+    const { cluster, leader, add, awaitVoters } = await found('abcde');
+    await add(leader);
+    const counts = new Set<number>();
+    for (const one of [...cluster.all]) {
+      cluster.crash(one);
+      cluster.start(one.id).actor.subscribe(({ context, replication }) => {
+        if (replication.isVoter) counts.add(context.count);
+      });
+      await awaitVoters(5);
+    }
+    expect([...counts]).toEqual([1]);
+  });
+
   test.each([
     ['new ids', 'abc', (id: string) => `${id}-new`],
     ['the same ids', 'abc', (id: string) => id],

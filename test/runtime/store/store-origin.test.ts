@@ -1,8 +1,15 @@
 /** Tests how a copied store is recognised, and how its commit index is recorded. */
-import { cpSync, mkdtempDisposableSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  mkdtempDisposableSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { openLevelStore } from '../../../runtime/district/store/district-store.ts';
 import { ORIGIN_FILE, openStoreOrigin } from '../../../runtime/store/store-origin.ts';
 
@@ -39,6 +46,18 @@ test('a restored backup is a copy at each start, until it is adopted', async () 
   cpSync(data, other, { recursive: true, preserveTimestamps: true });
   rmSync(data, { recursive: true });
   cpSync(other, data, { recursive: true, preserveTimestamps: true });
+  expect(await run(data)).toEqual({ isCopy: true, commit: COMMIT });
+  expect(await run(data, { adopts: true })).toMatchObject({ isCopy: true });
+  expect(await run(data)).toMatchObject({ isCopy: false });
+});
+
+test('a backup that overwrites the files in place is a copy too, until it is adopted', async () => {
+  const { data } = await createStore();
+  const clock = vi.spyOn(Date, 'now').mockReturnValue(Date.now() - 60_000);
+  await run(data);
+  clock.mockRestore();
+  const path = join(data, ORIGIN_FILE);
+  writeFileSync(path, readFileSync(path));
   expect(await run(data)).toEqual({ isCopy: true, commit: COMMIT });
   expect(await run(data, { adopts: true })).toMatchObject({ isCopy: true });
   expect(await run(data)).toMatchObject({ isCopy: false });
