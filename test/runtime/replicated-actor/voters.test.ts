@@ -78,8 +78,11 @@ test('a sole voter that expects more members acknowledges nothing until a second
 
 describe('`isVoter`', () => {
   test('is never true in a snapshot that lacks the state', async () => {
-    const { cluster, leader, add, awaitVoters } = await found('abcde');
+    const { cluster, leader, add, awaitVoters } = await found('abc');
     await add(leader);
+    // A restarted member learns of these changes of the voters before it reports a state.
+    for (const id of 'de') cluster.start(id);
+    await awaitVoters(5);
     const counts = new Set<number>();
     for (const one of [...cluster.all]) {
       cluster.crash(one);
