@@ -49,16 +49,18 @@ type Layout = Intersection & Pick<NumberedIntersection, 'drivingSide' | 'yieldsB
 
 /**
  * Lists the permitted turns of an intersection. The description that nodes get lacks `drivingSide`.
- * If nothing else tells the side, the turns of both sides count, except those that the configured
- * sequence traps: real lamps refuse such a sequence if the turn is a far-side turn.
+ * If nothing else tells the side, traffic keeps right, as in a file without that field. The turns of
+ * left-hand traffic then count too, except those that the configured sequence traps: real lamps
+ * refuse such a sequence if the file says `left`.
  */
 export const listPermittedTurns = (layout: Layout): PermittedTurn[] => {
   const side = layout.drivingSide ?? inferDrivingSide(layout);
   const derived = side
     ? deriveTurns(layout, side)
-    : [...deriveTurns(layout, 'right'), ...deriveTurns(layout, 'left')].filter(
-        (one) => !isConfiguredTrap(one, layout),
-      );
+    : [
+        ...deriveTurns(layout, 'right'),
+        ...deriveTurns(layout, 'left').filter((one) => !isConfiguredTrap(one, layout)),
+      ];
   const stated = opposingPairsOf(layout).map((pair) => toTurn(layout, pair, false));
   const turns = mergeTurns([...stated, ...derived]);
   const faces = turns.flatMap((one) =>

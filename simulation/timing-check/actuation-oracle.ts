@@ -170,6 +170,16 @@ const findLimitMs = ({ plan, phase }: Subject, green: Interval, callMs: number):
   return hasFixedForceOffs ? fixedMs : Math.min(fixedMs, green.fromMs + lengthOf(planned));
 };
 
+/** Returns the force-offs of the permitted turns with which an oncoming green ends (yellow trap). */
+const listTurnForceOffsMs = (subject: Subject, { untilMs }: Interval): number[] =>
+  subject.concurrent
+    .filter(({ permitsTurn }) => permitsTurn && subject.plan && subject.phase.isThrough)
+    .flatMap((phase) =>
+      phase.greens
+        .filter((green) => green.untilMs === untilMs)
+        .map((green) => findLimitMs({ ...subject, phase }, green, green.fromMs)),
+    );
+
 /** A green ends only for a conflicting call, so it rests, and outlasts changes of the other ring. */
 const judgeCause = (subject: Subject, green: Interval): Verdict[] => {
   const { phase, concurrent, opposingCalls } = subject;
@@ -202,7 +212,10 @@ const judgeEarlyEnd = (subject: Subject, green: Interval): Verdict[] => {
   // The maximum timer is reset whenever the conflicting calls end.
   const call = clip(opposingCalls, green).find(({ untilMs }) => untilMs > commitMs);
   if (!call || findAt(urgentCalls, green.untilMs)) return [];
-  const limitMs = findLimitMs(subject, green, call.fromMs);
+  const limitMs = Math.min(
+    findLimitMs(subject, green, call.fromMs),
+    ...listTurnForceOffsMs(subject, green),
+  );
   const isHeld = recall === 'maximum' || recall === 'coordinated';
   const gapMs = Math.max(...changesMs.map((ms) => measureGapMs(actuations, ms)));
   const isExtended = isHeld || gapMs < passageMs - FRAME_MS;

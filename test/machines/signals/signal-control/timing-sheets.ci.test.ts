@@ -24,6 +24,8 @@ test.each([
 });
 
 test.each([
+  [77, 'the sheet ends a turn in a shared lane first, and no lane shows the driving side'],
+  [119, 'a permitted turn is forced off before its oncoming phase'],
   [434, 'a crossing of the resting stage has used half of the waiting limit'],
   [486, 'a permitted turn is extended beside a phase on maximum recall'],
 ])('the signal of seed %d behaves as its timing sheet says, although %s', (seed) =>
