@@ -89,9 +89,14 @@ export class ReferenceNode {
     const header = { from, incarnation, group: this.#group, bytes: 0 };
     const sent = this.#deliver(Object.assign({}, message, header));
     const { matched } = this.#contextOf('replica') as { readonly matched: number };
-    if (message.type !== 'detector.beat' || message.index > matched) return sent;
-    // The check for a forked leader takes seconds, and the protocol does not require it.
-    return sent.filter((send) => send.message.type !== 'replica.nack');
+    if (message.type !== 'detector.beat') return sent;
+    // The protocol requires neither the check for a forked leader, which takes seconds, nor a guess
+    // that entries beyond the match index match.
+    return sent.flatMap((send) => {
+      if (send.message.type !== 'replica.nack') return [send];
+      const index = Math.min(send.message.index, matched);
+      return message.index > matched ? [{ ...send, message: { ...send.message, index } }] : [];
+    });
   }
 
   /**

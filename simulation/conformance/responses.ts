@@ -85,8 +85,9 @@ const matches = ({ to, message }: Send, actual: ReceivedMessage, request: Messag
   if (message.type === 'replica.ack')
     return index >= minAckIndex(request) && index <= message.index;
   // A node that lost earlier messages may have a lower match index than the reference node.
+  // It may also guess that its later entries match, which the leader's response then checks.
   return request.type === 'detector.beat'
-    ? index >= Math.min(request.commit, message.index) && index <= message.index
+    ? index >= Math.min(request.commit, message.index) && index < request.index
     : index === message.index;
 };
 
