@@ -42,7 +42,7 @@ describe('the graph of a statechart', () => {
     const face = nodes.get('leader');
     const lines = face?.kind === 'state' ? face.lines.map(joinSpans) : [];
     expect(lines.join(' ').replace(/ +/g, ' ')).toContain(
-      'entry / becomeLeader, scheduleQuorumCheck',
+      'entry / adoptCopy, becomeLeader, scheduleQuorumCheck',
     );
     expect(lines).toContain('replica.drained / transferLeadership');
     const inward = edges.get('/#any > follower.following')?.lines.map(joinSpans);
