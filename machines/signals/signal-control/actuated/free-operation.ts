@@ -5,6 +5,7 @@
  */
 import { sumOf } from '../../../../protocol/arithmetic.ts';
 import type { Group, Intersection, Stage } from '../../../../protocol/district/district.ts';
+import { hasRings } from '../../../../protocol/district/phase-splits.ts';
 import type { IntersectionPlan } from '../../../../protocol/district/plan.ts';
 import { listGreenWindows, resolvePlanStages } from '../../../../protocol/district/plan-windows.ts';
 import { greenGroupsOf } from '../../../../protocol/district/queries.ts';
@@ -57,16 +58,8 @@ const listNeededStages = (intersection: Intersection, stages: readonly Stage[]):
   return intersection.stages.filter((stage) => greenGroupsOf(stage).some((id) => !served.has(id)));
 };
 
-/** NEMA phase numbers, such as `2+6`, with a suffix if the same phases run twice in a cycle. */
-const PHASE_NUMBERS = /^\d+(\+\d+)*(\.\d+)?$/;
 /** The split of a stage that no plan or program times. */
 const NOMINAL_SPLIT_S = 10;
-
-/** Descriptions from before the field `hasRings` show their rings only by the names of their stages. */
-const hasRings = ({ hasRings: stated, stages, adaptiveStages = [] }: Intersection): boolean =>
-  stated ??
-  (stages.some(({ id }) => id.includes('+')) &&
-    [...stages, ...adaptiveStages].every(({ id }) => PHASE_NUMBERS.test(id)));
 
 /** A cycle that never runs. Its windows give only the order of the phases and the barriers. */
 export interface FreeCycle extends Cycle {
