@@ -9,6 +9,7 @@ import {
 } from '../../protocol/district/log/log-commands.ts';
 import type * as cluster from '../cluster/consensus/replica-state.ts';
 import type { StateMachine } from '../cluster/state-machine.ts';
+import { changesPlanSet } from './commands/plan-set.ts';
 import { listOrdersInForce, mayChangeOrders } from './orders/missed-orders.ts';
 import { expandCommand, refuseProposal } from './proposals/leader-rules.ts';
 import { evaluate } from './replicated-state/apply-command.ts';
@@ -26,9 +27,11 @@ export const districtStateMachine: StateMachine<State, Command> = {
   writeSnapshot: serialiseState,
   // A call runs from when it enters the log, and may be committed much later (`orders/calls.ts`).
   isTimed: isNetworkCall,
-  // A merge can change any part of the state, so the machines read it as they read a snapshot.
+  // What these commands put in force follows only from the state, so machines read it as a snapshot.
   isRestoring: (command) =>
-    command.kind === 'merge.record' && (command.records ?? command.keeper) !== undefined,
+    command.kind === 'merge.record'
+      ? (command.records ?? command.keeper) !== undefined
+      : changesPlanSet(command),
   describeBacklog: (state, peer, missed) =>
     missed.some(({ command }) => mayChangeOrders(command))
       ? listOrdersInForce(state, peer)
@@ -37,7 +40,7 @@ export const districtStateMachine: StateMachine<State, Command> = {
 
 /** The context of a district's replica. */
 export interface Replica extends cluster.Replica<State, Command> {
-  /** The plans of this node's district file, which are the ones that a timetable may name. */
+  /** The plans of this node's district file, which count until the district has loaded its plans. */
   readonly planIds?: readonly string[];
   /**
    * Leader only: the last part of a state transfer that it has taken over

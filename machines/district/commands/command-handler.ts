@@ -1,6 +1,7 @@
 /** What a module in this folder states about each of its commands. */
 import type { Decoded, DecodedKind } from '../../../protocol/district/log/decoded-command.ts';
 import type { State } from '../../../protocol/district/log/log-commands.ts';
+import type { Target } from '../../../protocol/district/log/registers.ts';
 import { descriptionOf, intersectionsOf } from '../../../protocol/district/log/roster.ts';
 import type { KnownTarget } from '../registers/register-values.ts';
 
@@ -14,10 +15,10 @@ interface RegisterWrites<C> {
   /** Returns the registers that the command sets. */
   readonly listTargets: (command: C, change: StateChange) => KnownTarget[];
   /**
-   * Returns what the command sets, whoever gave it, or undefined for a cancellation. Concurrent
+   * Returns what the command sets in a register, whoever gave it, or undefined for a cancellation. Concurrent
    * commands conflict if this differs.
    */
-  readonly contentOf: (command: C) => object | string | undefined;
+  readonly contentOf: (command: C, target: Target) => object | string | undefined;
 }
 
 export interface CommandHandler<C> {

@@ -12,6 +12,7 @@ import { flashIntervalHandlers } from './flash-intervals.ts';
 import { changeHandlers } from './intersection-change.ts';
 import { mergeRecordHandlers } from './merge-records.ts';
 import { overrideHandlers } from './overrides.ts';
+import { planSetHandlers } from './plan-set.ts';
 import { planHandlers } from './plans.ts';
 import { rightOfWayHandlers } from './right-of-way.ts';
 import { rosterHandlers } from './roster.ts';
@@ -30,6 +31,7 @@ const HANDLERS: CommandHandlers<HandledKind> = {
   ...changeoverHandlers,
   ...contractHandlers,
   ...planHandlers,
+  ...planSetHandlers,
   ...timetableHandlers,
   ...overrideHandlers,
   ...callHandlers,

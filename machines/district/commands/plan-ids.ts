@@ -18,6 +18,10 @@ export const isSelectionOf = (plan: Plan, configured: Pick<Plan, 'id'>): boolean
   return suffix !== undefined && plan.id === appendSuffix(configured.id, suffix);
 };
 
+/** True if `plan` is the named plan, whether a leader has selected it or an operator runs it. */
+export const runsNamedPlan = (plan: Plan, id: string): boolean =>
+  plan.id === id || isSelectionOf(plan, { id });
+
 /**
  * Suffix that is appended to the plan id when an operator returns to automatic plan selection. It
  * cannot clash with the suffixes that leaders generate, whose sequence numbers start at 1.

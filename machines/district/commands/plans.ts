@@ -1,10 +1,11 @@
 /** Adopts a plan. Only a plan that an operator has selected survives a merge. */
 
 import { formatProblemPath } from '../../../protocol/assert.ts';
+import { readAudit } from '../../../protocol/cluster/audit.ts';
 import { checkPlan } from '../../../protocol/district/check-intersection.ts';
 import { isCommonFeature } from '../../../protocol/district/log/features.ts';
 import { planOf, withPlan } from '../../../protocol/district/log/free-plans.ts';
-import type { State } from '../../../protocol/district/log/log-commands.ts';
+import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import { descriptionOf, intersectionsOf } from '../../../protocol/district/log/roster.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import type { Outcome, RegisterDefinition } from '../registers/register-definition.ts';
@@ -24,13 +25,23 @@ const applyPlan = (state: State, plan: Plan): State => {
   return { ...withPlan(rest, plan), ...(isRecorded && { unplanned }) };
 };
 
+/** Replaces the end of the former plan with that of a command, which a merge does not postpone. */
+const withExpiry = ({ planExpiry: _, ...state }: State, command: Command | undefined): State => {
+  if (command?.kind !== 'plan.adopt' || command.forS === undefined) return state;
+  const { forS, by } = command;
+  const { atMs } = readAudit(by);
+  return atMs === undefined
+    ? state
+    : { ...state, planExpiry: { forS, untilMs: atMs + forS * 1000 } };
+};
+
 export const planHandlers: CommandHandlers<'plan.adopt'> = {
   'plan.adopt': {
     validate: (state, command) =>
       checkPlan(planOf(command), intersectionsOf(state)).map(
         ({ path, message }) => `${formatProblemPath(path)}: ${message}`,
       ),
-    apply: (state, command) => applyPlan(state, planOf(command)),
+    apply: (state, command) => withExpiry(applyPlan(state, planOf(command)), command),
     writes: {
       listTargets: ({ plan }, { after }) =>
         operatorPlanOf(after) || isPlanReleased(plan) ? [['plan']] : [],
@@ -68,7 +79,7 @@ const selectPlan = (state: State, { command }: Outcome): State => {
 };
 
 export const planRegister: RegisterDefinition = {
-  putInForce: selectPlan,
+  putInForce: (state, outcome) => withExpiry(selectPlan(state, outcome), outcome.command),
   retire: (state, served) => {
     const { plan } = state;
     if (!plan) return state;

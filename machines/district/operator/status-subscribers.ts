@@ -13,6 +13,7 @@ import type { Only } from '../../../protocol/cluster/event.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/district/events/event.ts';
 import type { Message } from '../../../protocol/district/events/messages.ts';
+import { runsNamedPlan } from '../commands/plan-ids.ts';
 
 /**
  * Maximum number of concurrent subscribers. Beyond this limit, the oldest subscriber is dropped.
@@ -69,12 +70,21 @@ export const statusMessages = (
  * null if the entry has no plan or call for this intersection.
  */
 export const acknowledgementOf = (
-  { command }: FactOf<'replica.committed' | 'calls.started'>,
+  event: FactOf<'replica.committed' | 'calls.started'>,
   { id }: Intersection,
 ): Pick<StatusMessage, 'plan' | 'call'> | null => {
+  const { command } = event;
   if (command.kind === 'plan.adopt') {
     const coversIntersection = command.plan.intersections.some((entry) => entry.id === id);
     return coversIntersection ? { plan: command.plan.id } : null;
+  }
+  if (command.kind === 'plans.edit') {
+    const running = event.type === 'replica.committed' ? event.state?.plan : undefined;
+    if (!running) return null;
+    const isEdited = command.settings.some(
+      (one) => one.kind === 'timing' && one.intersection === id && runsNamedPlan(running, one.plan),
+    );
+    return isEdited ? { plan: running.id } : null;
   }
   if (command.kind !== 'preempt.call' && command.kind !== 'priority.call') return null;
   return command.intersection === id ? { call: command.id } : null;

@@ -7,8 +7,19 @@
  */
 
 import { digestOf } from '../../../protocol/digest.ts';
+import {
+  agreedSettingsOf,
+  digestSetting,
+  hasSameValue,
+  indexSettings,
+} from '../../../protocol/district/agreed-plans.ts';
 import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import { formatTargets } from '../../../protocol/district/log/order-text.ts';
+import {
+  formatSettingNames,
+  keyOfSetting,
+  type PlanEdit,
+} from '../../../protocol/district/log/plan-settings.ts';
 import {
   type GiveOrderCommand,
   identifyOrder,
@@ -30,12 +41,26 @@ export const isOutdatedOrder = (state: State, command: Command): boolean =>
   command.basedOn !== undefined &&
   command.basedOn !== digestDisplacedOrders(state, command);
 
+/** Compares each setting by itself. Before the first load, the log knows only the edited ones. */
+const findOutdatedEdits = (state: State, edits: readonly PlanEdit[]): string[] => {
+  const { digest, settings = [] } = state.planSet ?? {};
+  const agreed = indexSettings(digest ? agreedSettingsOf(state) : settings);
+  const outdated = edits.filter((edit) => {
+    const present = agreed.get(keyOfSetting(edit));
+    if (edit.basedOn === undefined || !(present ?? digest)) return false;
+    return edit.basedOn !== digestSetting(present) && !hasSameValue(present, edit);
+  });
+  if (outdated.length === 0) return [];
+  return [`another command has changed ${formatSettingNames(outdated)}; run the command again`];
+};
+
 /** Returns the reason to refuse a command that would undo a change that its author has not seen. */
 export const findOutdatedBase = (state: State, command: Command): string[] => {
   if (command.kind === 'order.give') {
     if (!isOutdatedOrder(state, command)) return [];
     return [`the orders at ${formatTargets(command)} were changed meanwhile`];
   }
+  if (command.kind === 'plans.edit') return findOutdatedEdits(state, command.settings);
   if (command.kind !== 'plan.adopt' && command.kind !== 'timetable.set') return [];
   if (command.basedOn === undefined) return [];
   const isPlan = command.kind === 'plan.adopt';

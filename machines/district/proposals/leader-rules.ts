@@ -7,6 +7,7 @@ import { ROSTER_DIFFERS } from '../../../protocol/cluster/refusal-codes.ts';
 import { isOutdatedNode } from '../../../protocol/cluster/required-features.ts';
 import type { Log } from '../../../protocol/cluster/stored-log.ts';
 import { digestOf } from '../../../protocol/digest.ts';
+import { agreedPlansOf } from '../../../protocol/district/agreed-plans.ts';
 import { decodeCommand } from '../../../protocol/district/log/decoded-command.ts';
 import {
   findFeaturesInUse,
@@ -25,7 +26,7 @@ import { buildRegistersBegin, mayEndUpgrade } from '../replicated-state/register
 import { findOutdatedBase, isOutdatedOrder } from './derived-commands.ts';
 
 interface DistrictLeader extends Leader<Command> {
-  /** The plans of the leader's district file. If absent, a timetable may name any plan. */
+  /** The plans of the leader's file. If absent, a command may name any until plans are loaded. */
   readonly planIds?: readonly string[];
 }
 
@@ -66,7 +67,7 @@ export const refuseProposal = (
  * is applied, so stored entries keep their effect.
  */
 const findObstacles = (
-  { id, planIds, log }: DistrictLeader,
+  { planIds, log }: DistrictLeader,
   state: State,
   command: Command,
 ): readonly string[] => {
@@ -79,17 +80,37 @@ const findObstacles = (
       ...findUnableMembers(state, command),
     ];
   }
-  if (command.kind === 'timetable.set' && command.timetable && planIds) {
-    const unknown = findUnknownPlans(command.timetable, planIds);
-    const choices = planIds.length > 0 ? `has ${[...new Set(planIds)].join(', ')}` : 'has none';
-    if (unknown.length > 0) {
-      return [`unknown plan ${unknown.join(', ')}; the district file of ${id} ${choices}`];
-    }
-  }
   return [
+    ...findUnknownPlanIds(state, command, planIds),
     ...findRenewal(log, command),
     ...findOutdatedBase(state, command),
     ...findUnsupported(state, command),
+  ];
+};
+
+/** Refuses a timetable, or a signal's timing, for a plan that does not exist after the command. */
+const findUnknownPlanIds = (
+  state: State,
+  command: Command,
+  filed: readonly string[] | undefined,
+): string[] => {
+  if (command.kind !== 'timetable.set' && command.kind !== 'plans.edit') return [];
+  const unloaded = state.planSet?.digest ? [] : filed;
+  if (!unloaded) return [];
+  const { plans, timetable } = agreedPlansOf(apply(state, command));
+  const known = [...new Set([...unloaded, ...plans.map(({ id }) => id)])];
+  const edits = command.kind === 'plans.edit' ? command.settings : [];
+  const affectsTimetable =
+    command.kind === 'plans.edit' ? edits.some(({ kind }) => kind !== 'timing') : command.timetable;
+  // An operator may also edit a plan that runs by hand, and that the district does not keep.
+  const timed = edits.flatMap((one) => (one.kind === 'timing' && one.value ? one.plan : []));
+  const unknown = new Set([
+    ...(affectsTimetable && timetable ? findUnknownPlans(timetable, known) : []),
+    ...timed.filter((id) => !known.includes(id) && id !== state.plan?.id),
+  ]);
+  if (unknown.size === 0) return [];
+  return [
+    `unknown plan ${[...unknown].join(', ')}; the district has ${known.join(', ') || 'none'}`,
   ];
 };
 

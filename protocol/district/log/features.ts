@@ -22,8 +22,9 @@ import { listMemberFeatures, traitsOf } from './command-traits.ts';
 import { decodeCommand } from './decoded-command.ts';
 import { DESCRIPTION_FEATURES } from './description-features.ts';
 import type { Command, CommandRecord, Entry, Member, State } from './log-commands.ts';
+import { PLAN_SET_FEATURE } from './plan-settings.ts';
 
-export type NodeFeature = (typeof REQUIRED_FEATURES)[number] | CabinetNeed['feature'];
+export type NodeFeature = (typeof REQUIRED_FEATURES)[number] | CabinetNeed['feature'] | 'planSet';
 
 /** The features of this release. */
 export const NODE_FEATURES: readonly string[] = [
@@ -32,6 +33,8 @@ export const NODE_FEATURES: readonly string[] = [
   ...new Set(listMemberFeatures().map(({ name }) => name)),
   ...DESCRIPTION_FEATURES.map(({ name }) => name),
 ];
+
+const PLAN_EXPIRY_FEATURE = { ...PLAN_SET_FEATURE, description: 'plans that expire' };
 
 /** Maximum number of nodes or features that one message names. */
 const NAMES_MAX = 20;
@@ -73,13 +76,15 @@ export const findUnableMembers = ({ members }: State, command: Command): string[
   const needed = [
     ...listMemberFeatures().filter(({ kind }) => includesKind([command], kind)),
     ...DESCRIPTION_FEATURES.filter(({ isUsedBy }) => descriptions.some(isUsedBy)),
+    ...(command.kind === 'plan.adopt' && command.forS ? [PLAN_EXPIRY_FEATURE] : []),
   ];
   // An admission replaces the features that its node had before an upgrade.
   const decoded = decodeCommand(command);
   const others = members.filter(
     ({ node }) => decoded.kind !== 'member.admit' || node !== decoded.node,
   );
-  return needed.flatMap(({ name, description }) => {
+  const distinct = new Map(needed.map(({ name, description }) => [name, description]));
+  return [...distinct].flatMap(([name, description]) => {
     const nodes = others.filter((member) => lacks(member, name)).map(({ node }) => node);
     if (nodes.length === 0) return [];
     return `${description} need a newer release on ${formatList(nodes, NAMES_MAX)}: upgrade first`;
@@ -128,7 +133,7 @@ export const findFeaturesInUse = (
     ...listDescriptions(listCommands()),
   ];
   const isLacking = ({ name }: { readonly name: string }) => lacks(joining, name);
-  return [
+  const problems = [
     ...listMemberFeatures()
       .filter(isLacking)
       .filter(
@@ -142,4 +147,5 @@ export const findFeaturesInUse = (
     ({ description }) =>
       `this district uses ${description}, which need a newer release on ${joining.node}: upgrade first`,
   );
+  return [...new Set(problems)];
 };

@@ -46,6 +46,14 @@ import {
   formatTargets,
 } from './order-text.ts';
 import {
+  formatSettingNames,
+  PLAN_SET_FEATURE,
+  planEditSchema,
+  planLoadFields,
+  planReportFields,
+  planSetSchema,
+} from './plan-settings.ts';
+import {
   originSchema,
   positionSchema,
   suspendedRegistersSchema,
@@ -75,6 +83,9 @@ export const PREEMPTIONS_MAX = 64;
  * might never clear the call.
  */
 const callDurationSchema = Type.Number({ exclusiveMinimum: 0, maximum: 600 });
+
+/** How long a plan that an operator runs by hand suspends the schedule: at most a year. */
+const planDurationSchema = Type.Number({ exclusiveMinimum: 0, maximum: 366 * 86_400 });
 
 const preemptionFields = {
   id: nameSchema,
@@ -283,13 +294,15 @@ export const commandTable = {
   }),
   /**
    * Adopts a plan for the intersections that the plan lists. `basedOn` is the digest of the plan that
-   * it was derived from. The leader refuses the command if a third plan is active.
+   * it was derived from. The leader refuses the command if a third plan is active. With `forS`,
+   * the schedule resumes that many seconds after the leader has received the command.
    */
   'plan.adopt': defineCommand({
     schema: Type.Object({
       plan: planSchema,
       free: Type.Optional(freeIntersectionsSchema),
       basedOn: Type.Optional(digest),
+      forS: Type.Optional(planDurationSchema),
       ...auditFields,
     }),
     signature: 'operator',
@@ -299,6 +312,48 @@ export const commandTable = {
     }),
     feature: null,
     text: (command) => `plan ${command.plan.id}, ${describeCycle(planOf(command))}`,
+  }),
+  /**
+   * Changes settings of the named plans or the schedule, and the running plan if it is one of them.
+   * The leader refuses the command if a setting is neither what its `basedOn` says nor the new value.
+   * A new schedule replaces an operator's timetable.
+   */
+  'plans.edit': defineCommand({
+    schema: Type.Object({ settings: Type.Array(planEditSchema, { minItems: 1 }), ...auditFields }),
+    signature: 'operator',
+    permission: ({ settings }) => ({
+      command: 'plan',
+      intersections: settings.map((one) =>
+        one.kind === 'timing' ? one.intersection : WHOLE_DISTRICT,
+      ),
+    }),
+    feature: PLAN_SET_FEATURE,
+    text: ({ settings }) => `changes ${formatSettingNames(settings)}`,
+  }),
+  /**
+   * Loads the plans and the schedule from the leader's district file, whose plans have this `digest`.
+   * It is valid once for a district that has loaded none, and then for a digest that is due
+   * (`plans.report`). The parts, numbered from 0, take effect together with the last one. A setting
+   * that an operator has edited keeps its value.
+   */
+  'plans.load': defineCommand({
+    schema: Type.Object(planLoadFields),
+    signature: 'operator',
+    permission: null,
+    feature: PLAN_SET_FEATURE,
+    text: ({ isLast, part }) =>
+      `loads the plans and the schedule from the district files${isLast ? '' : ` (part ${part + 1})`}`,
+  }),
+  /**
+   * Records the digest of the plans in a node's district file. A new digest becomes due if every
+   * member has reported it, except those that are `absent` from the node's view.
+   */
+  'plans.report': defineCommand({
+    schema: Type.Object(planReportFields),
+    signature: 'none',
+    permission: null,
+    feature: PLAN_SET_FEATURE,
+    text: ({ node, digest }) => `the district file of ${node} has the plans ${digest}`,
   }),
   /**
    * Makes the current leader's clock the time reference for right-of-way leases at shared
@@ -528,8 +583,8 @@ export const commandTable = {
     },
   }),
   /**
-   * Sets a time-of-day schedule for the plans in the district file. If `timetable` is omitted, the
-   * plans revert to the schedule in the file. `basedOn` is as in `plan.adopt`, and the digest of `null`
+   * Sets a time-of-day schedule for the named plans. If `timetable` is omitted, the
+   * plans revert to the agreed schedule. `basedOn` is as in `plan.adopt`, and the digest of `null`
    * stands for no timetable.
    */
   'timetable.set': defineCommand({
@@ -624,6 +679,7 @@ export const REGISTER_KINDS = [
   'timetable',
   'timing',
   'preemption',
+  'planSetting',
 ] as const;
 export type RegisterKind = (typeof REGISTER_KINDS)[number];
 
@@ -658,6 +714,13 @@ export const stateSchema = Type.Object(
         description: 'The intersections that the plan omitted when it was adopted.',
       }),
     ),
+    planExpiry: Type.Optional(
+      Type.Object(
+        { forS: planDurationSchema, untilMs: Type.Number() },
+        { description: 'When a plan that an operator runs by hand ends, in Unix milliseconds.' },
+      ),
+    ),
+    planSet: Type.Optional(planSetSchema),
     contract: stateFields.contract,
     timescales: Type.Optional(Type.Array(timescaleSchema)),
     entered: Type.Optional(Type.Array(registrationSchema)),

@@ -23,7 +23,7 @@ const contentOf = (value: Value | undefined): object | string | true | undefined
   const command = decodeCommand(value.command);
   return command.kind === 'merge.record'
     ? undefined
-    : handlerOf(command).writes?.contentOf(command);
+    : handlerOf(command).writes?.contentOf(command, value.target);
 };
 
 const differs = (a: Value, b: Value | undefined): boolean =>
