@@ -16,7 +16,7 @@ interface Options {
   readonly by?: string;
 }
 
-const definition = new ClusterCommand('acknowledge')
+const definition = new ClusterCommand('acknowledge', { toleratesMistakes: true })
   .argument(
     '<about>',
     'subject of the alarm: an intersection, sensor or node, as shown by greenwave status',

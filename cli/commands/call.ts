@@ -11,7 +11,10 @@ import { formatGreenDelay } from '../output/preemption-text.ts';
 /** Maximum time to wait for the pedestrian green. */
 const WALK_TIMEOUT_MS = 300_000;
 
-export const callCommand: ClusterCommand = new ClusterCommand('call', { search: 'host' })
+export const callCommand: ClusterCommand = new ClusterCommand('call', {
+  toleratesMistakes: true,
+  search: 'host',
+})
   .argument('<intersection>', 'intersection id')
   .argument('<group>', 'signal group of the pedestrian crossing')
   .addDistrictArgument()

@@ -26,7 +26,10 @@ interface Options {
   readonly json?: true;
 }
 
-export const clearCommand: ClusterCommand = new ClusterCommand('clear', { search: 'host' })
+export const clearCommand: ClusterCommand = new ClusterCommand('clear', {
+  toleratesMistakes: true,
+  search: 'host',
+})
   .argument('<intersection>', 'intersection id')
   .addDistrictArgument()
   .option(

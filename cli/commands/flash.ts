@@ -28,7 +28,10 @@ const formatResult = (
     ? `${intersection} flashes until you run: ${formatLocalCommand({ name: 'clear', operands: [intersection] }, invocation)}`
     : `${intersection} may still be cycling: ${refused}`;
 
-export const flashCommand: ClusterCommand = new ClusterCommand('flash', { search: 'host' })
+export const flashCommand: ClusterCommand = new ClusterCommand('flash', {
+  toleratesMistakes: true,
+  search: 'host',
+})
   .argument('<intersection>', 'intersection id')
   .addDistrictArgument()
   .option(

@@ -12,7 +12,7 @@ interface Options {
   readonly last?: number;
 }
 
-const definition = new ClusterCommand('history')
+const definition = new ClusterCommand('history', { toleratesMistakes: true })
   .option('--last <count>', 'list only the most recent commands', integerInRange(1, HISTORY_MAX))
   .document({
     notes: [

@@ -50,7 +50,7 @@ const parseDurationWithUnit = (text: string): number => {
   throw new InvalidArgumentError(`It needs a unit: write ${bare}s, ${bare}m or ${bare}h.`);
 };
 
-export const orderCommand: ClusterCommand = new ClusterCommand('order')
+export const orderCommand: ClusterCommand = new ClusterCommand('order', { toleratesMistakes: true })
   .usage(
     '[options] [district]\n       greenwave order [options] <intersection> <order> [district]\n       greenwave order [options] --all <order> [district]',
   )

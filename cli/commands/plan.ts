@@ -41,7 +41,7 @@ interface Options extends KeyOptions, Partial<NatsOptions> {
   readonly json?: true;
 }
 
-export const planCommand: ClusterCommand = new ClusterCommand('plan')
+export const planCommand: ClusterCommand = new ClusterCommand('plan', { toleratesMistakes: true })
   .usage(
     '[options] <file> [district]\n       greenwave plan [options] --cycle <seconds> | --offset <list> | --split <list> [district]\n       greenwave plan [options] --automatic [district]',
   )

@@ -42,7 +42,9 @@ interface Options extends KeyOptions, Partial<NatsOptions> {
   readonly json?: true;
 }
 
-export const preemptCommand: ClusterCommand = new ClusterCommand('preempt')
+export const preemptCommand: ClusterCommand = new ClusterCommand('preempt', {
+  toleratesMistakes: true,
+})
   .usage(
     '[options] <intersection> <group> [district]\n       greenwave preempt [options] --route <stops> [district]',
   )

@@ -18,7 +18,7 @@ interface Options {
   readonly for: number;
 }
 
-const definition = new ClusterCommand('priority')
+const definition = new ClusterCommand('priority', { toleratesMistakes: true })
   .argument('<intersection>', 'intersection id')
   .argument('<group>', 'signal group that serves the vehicle')
   .option(

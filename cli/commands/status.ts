@@ -42,7 +42,10 @@ interface Options extends KeyOptions, NetworkOptions, Partial<NatsOptions> {
   readonly json?: true;
 }
 
-export const statusCommand: ClusterCommand = new ClusterCommand('status', { search: 'once' })
+export const statusCommand: ClusterCommand = new ClusterCommand('status', {
+  toleratesMistakes: true,
+  search: 'once',
+})
   .addDistrictArgument()
   .addOptions(networkOptions())
   .addOption(keyFileOption())

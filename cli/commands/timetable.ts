@@ -23,6 +23,7 @@ interface Options {
 }
 
 const definition = new ClusterCommand('timetable', {
+  toleratesMistakes: true,
   adHocRefusal: 'they have no plans to schedule',
 })
   .option(

@@ -11,16 +11,20 @@ import {
 } from '../../runtime/district/ad-hoc/default-district.ts';
 import { isAdHoc } from '../../runtime/district/ad-hoc/district.ts';
 import { readDistrict, shippedDistrict } from '../../runtime/district/files/district-file.ts';
+import { salvageDistrict } from '../../runtime/district/files/salvaged-district.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import { qualifiedNameOf } from './command-line.ts';
 import { DocumentedCommand } from './documented-command.ts';
+import { warn } from './operator-command.ts';
 
 interface Selection {
   /** How to find a district without a file. Defaults to `wait`, or to `host` with `--local`. */
   readonly search?: Search;
   /** Why the command does not apply to ad hoc nodes, as a clause that follows "because". */
   readonly adHocRefusal?: string;
+  /** Set if the file only says which district is meant, so that its other mistakes do not matter. */
+  readonly toleratesMistakes?: true;
 }
 
 /** The refusal of a gateway, which serves a fixed set of intersections. */
@@ -51,7 +55,8 @@ export class ClusterCommand extends DocumentedCommand {
     file: string | undefined,
     intersections: readonly string[] = [],
   ): Promise<District> {
-    if (file !== undefined) return readDistrict(file);
+    if (file !== undefined)
+      return this.selection.toleratesMistakes ? salvageDistrict(file, warn) : readDistrict(file);
     const options = this.opts<SelectionOptions & { local?: true }>();
     const { search = options.local ? 'host' : 'wait', adHocRefusal } = this.selection;
     const district = await findDefaultDistrict(options, {

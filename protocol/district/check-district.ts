@@ -9,7 +9,7 @@ import { checkTiming, lan, type Timing } from '../cluster/timing.ts';
 import { type SchemaCheck, schemaCheck } from '../schema-check.ts';
 import { findSchemaProblems } from '../schema-problems.ts';
 import { HOLIDAY, hoursConflict } from './calendar.ts';
-import { checkIntersection, checkPlan, type Path, type Report } from './check-intersection.ts';
+import { checkPlan, type Path, type Report } from './check-intersection.ts';
 import { reportNumbers } from './check-numbers.ts';
 import { reportTimetable } from './check-schedule.ts';
 import { describeOversize, reportDescriptionSizes } from './check-sizes.ts';
@@ -22,6 +22,7 @@ import {
   timingFileSchema,
 } from './district.ts';
 import { SPLIT_COMMAND } from './file-limits.ts';
+import { checkFittedIntersection, fitGreens } from './fitted-greens.ts';
 import {
   DAY_PATTERN,
   HOLIDAY_PATTERN,
@@ -57,7 +58,8 @@ export const checkDistrict = (
   }
   const problems = findDistrictProblems(value, districtValidator);
   if (problems.length > 0) return { problems };
-  const district = withDefaults(value as DistrictFile);
+  const file = value as DistrictFile;
+  const district = withDefaults({ ...file, intersections: file.intersections.map(fitGreens) });
   const oversized = findOversizedPlans(district);
   return oversized.length > 0 ? { problems: oversized } : { district };
 };
@@ -185,7 +187,7 @@ const reportIntersections = (
     if (seen.has(intersection.id))
       report(['intersections', k, 'id'], `duplicate id ${intersection.id}`);
     seen.add(intersection.id);
-    for (const { path, message } of checkIntersection(intersection)) {
+    for (const { path, message } of checkFittedIntersection(intersection)) {
       report(['intersections', k, ...path], message);
     }
     for (const node of nodesOf(intersection)) {

@@ -10,7 +10,7 @@
  * the error would surface only at run time, when the lamp driver rejects the sequence.
  */
 
-import { mod } from '../arithmetic.ts';
+import { mod, roundToMs } from '../arithmetic.ts';
 import type { Problem } from '../assert.ts';
 import type { CycleGreens, Group, Intersection } from './district.ts';
 import { findCycleGreenTraps, type GroupPair, hasPair, statedIntergreenS } from './signal-rules.ts';
@@ -18,7 +18,7 @@ import { findCycleGreenTraps, type GroupPair, hasPair, statedIntergreenS } from 
 /** Minimum red between an amber and the next green of the same signal group, in seconds. */
 export const RED_S_MIN = 0.25;
 /** Tolerance for comparing times, which are rounded to the millisecond. */
-const ROUNDING_S = 0.002;
+export const ROUNDING_S = 0.002;
 
 export interface GreenPart {
   readonly permissive: boolean;
@@ -149,6 +149,42 @@ export const checkCycleGreens = (
 };
 
 /**
+ * Returns the time by which a green must end earlier, so that it has cleared when a conflicting
+ * signal group or its own next green starts.
+ */
+export const computeOverrunS = (
+  intersection: ConflictDescription,
+  timetable: CycleGreens,
+  { group, run }: { readonly group: Group; readonly run: GreenRun },
+): number => {
+  if (run.isEndless) return 0;
+  const { groups, conflicts, yields } = intersection;
+  const overrunS = (neededS: number, startS: number) =>
+    neededS - (mod(startS - run.untilS + ROUNDING_S, timetable.cycleS) - ROUNDING_S);
+  const pairs = [...conflicts, ...yields];
+  const overrunsS = groups.flatMap((other) => {
+    const runs = computeGreenRuns(timetable, other);
+    if (other.id === group.id) {
+      const redS = Math.max(RED_S_MIN, group.minRedS ?? 0);
+      return runs.map(({ fromS }) => overrunS(run.amberS + redS, fromS));
+    }
+    if (!hasPair(pairs, group.id, other.id) && !hasPair(pairs, other.id, group.id)) return [];
+    if (run.parts.at(-1)?.permissive && hasPair(yields, group.id, other.id)) return [];
+    const intergreenS = statedIntergreenS(intersection, group.id, other.id);
+    return runs
+      .flatMap((one) => listLitIntervals(one, intergreenS === undefined ? one.redAmberS : 0))
+      .filter(({ permissive }) => !(permissive && hasPair(yields, other.id, group.id)))
+      .map(({ fromS }) => overrunS(computeClearanceS(group, run, intergreenS), fromS));
+  });
+  const longestS = Math.max(...overrunsS);
+  return longestS > ROUNDING_S ? roundToMs(longestS) : 0;
+};
+
+/** Returns the time from the end of a green until a conflicting signal group may start. */
+const computeClearanceS = (group: Group, { amberS }: GreenRun, intergreenS: number | undefined) =>
+  Math.max(amberS, intergreenS ?? amberS + group.redClearanceS);
+
+/**
  * Returns the pairs [turn, crossing] for which a walk starts during the green of a turn that yields
  * to it, or less than the crossing's leading interval before that green.
  */
@@ -232,8 +268,7 @@ const findConflict = (
   for (const run of otherRuns)
     lit.push(...listLitIntervals(run, intergreenS === undefined ? run.redAmberS : 0));
   for (const run of ownRuns) {
-    const clearanceS = Math.max(run.amberS, intergreenS ?? run.amberS + one.redClearanceS);
-    const own = listOccupiedIntervals(run, clearanceS);
+    const own = listOccupiedIntervals(run, computeClearanceS(one, run, intergreenS));
     for (const theirs of lit) {
       const found = own.find(
         (claim) => isConflict(claim, theirs) && overlap(claim, theirs, cycleS),

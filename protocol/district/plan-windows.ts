@@ -119,5 +119,5 @@ export const describeShortWindow = (
 ): string => {
   const stages = splits.map((k) => planned.splits[k]?.stage).join(', ');
   const given = `${+lengthS.toFixed(3)} s${splits.length > 1 ? ` for the stages ${stages}` : ''}`;
-  return `${given} is less than the sum of minimum green and intergreen of ${group.id} (${+requiredS.toFixed(3)} s)`;
+  return `${given} is less than the sum of minimum green and intergreen of ${group.id} (${+requiredS.toFixed(3)} s); lengthen the split`;
 };

@@ -71,7 +71,7 @@ export const findTimingWarnings = (
         (window): TimingWarning => ({
           code: 'shortSplit',
           path: [...path, window.splits[0] ?? 0, 'splitS'],
-          message: `${describeShortWindow(window, planned)}; lengthen the split`,
+          message: describeShortWindow(window, planned),
         }),
       ),
     ]),

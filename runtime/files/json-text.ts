@@ -28,12 +28,27 @@ export interface ParsedFile {
   readonly locate: (problems: readonly Problem[]) => Position[];
 }
 
+/** Thrown when a text within the limits has a syntax error or a repeated key. */
+export class MalformedJsonError extends OperatorError {
+  readonly #text: string;
+
+  constructor(message: string, text: string) {
+    super(message);
+    this.#text = text;
+  }
+
+  /** A getter, so that a logged error shows no secrets. */
+  get text(): string {
+    return this.#text;
+  }
+}
+
 /** Thrown when a file repeats a key with a different value. */
-export class RepeatedKeyError extends OperatorError {
+export class RepeatedKeyError extends MalformedJsonError {
   readonly #lastValues: ParsedFile;
 
-  constructor(message: string, lastValues: ParsedFile) {
-    super(message);
+  constructor(message: string, text: string, lastValues: ParsedFile) {
+    super(message, text);
     this.#lastValues = lastValues;
   }
 
@@ -51,7 +66,8 @@ export const parseBytes = (file: string, bytes: Uint8Array, limits: JsonLimits):
   const text = decodeFileText(file, bytes);
   const { strictText, keyCount } = outlineWithinLimits(file, text, limits);
   const value = tryParseJson(strictText);
-  if (value === undefined) throw createSyntaxError(file, text, limits.kind);
+  if (value === undefined)
+    throw new MalformedJsonError(createSyntaxError(file, text, limits.kind).message, text);
   const locate = (problems: readonly Problem[]): Position[] => {
     const paths = problems.map(({ path }) => path);
     return paths.length === 0 ? [] : locatePaths(text, paths);
@@ -67,7 +83,7 @@ export const parseBytes = (file: string, bytes: Uint8Array, limits: JsonLimits):
     },
   };
   const repeats = describeRepeatedKeys(file, text, { value, keyCount });
-  if (repeats !== undefined) throw new RepeatedKeyError(repeats, parsed);
+  if (repeats !== undefined) throw new RepeatedKeyError(repeats, text, parsed);
   return parsed;
 };
 
