@@ -121,8 +121,12 @@ export interface ClusterNode {
   stop(): Promise<void>;
   /** Stops the node immediately without notifying its peers, as if its process had been killed. */
   kill(): void;
-  /** Passes the leadership to another voter, if this node leads. A sole voter is elected again. */
-  stepDown(): void;
+  /**
+   * Passes the leadership to another voter, if this node leads. A sole voter is elected again.
+   *
+   * @param successors The voters to choose from. Defaults to all.
+   */
+  stepDown(successors?: readonly string[]): void;
   /** Returns the number of rejected messages, grouped by reason and source. */
   rejections(): ReturnType<RejectionLog['counts']>;
   readonly getSnapshot: GetClusterSnapshot;

@@ -50,7 +50,8 @@ export const createLifecycle = (
         onLeft.push(finish);
         wiring.send({ type: 'node.stopping' });
       }),
-    stepDown: () => wiring.send({ type: 'node.resigning' }),
+    stepDown: (successors) =>
+      wiring.send({ type: 'node.resigning', ...(successors && { successors: [...successors] }) }),
     rejections: () => wiring.rejections(),
     kill: () => {
       releaseTimers();

@@ -278,6 +278,18 @@ export const consensusMessages = {
     readBy: 'the replicated actor',
     payload: Type.Object({ batch: required(batchSchema, 'The events, with their numbers.') }),
   },
+  'replica.report': {
+    scope: 'group',
+    from: 'a member of a replicated actor',
+    to: 'the leader',
+    via: 'one',
+    when: 'Sent every `retryMs` while the member has another version of the machine than the committed state, or cannot run that state.',
+    readBy: 'the replicated actor',
+    payload: Type.Object({
+      version: required(Type.String(), 'The version of the sender’s machine.'),
+      canRun: required(Type.Boolean(), 'True if that machine can run the committed state.'),
+    }),
+  },
   'node.events': {
     scope: 'group',
     from: 'a member of an application’s cluster',

@@ -85,8 +85,8 @@ export const facts = {
   'clock.due': Type.Object({ id: text, atMs: milliseconds }),
   /** An operator requested that this node stop. */
   'node.stopping': Type.Object({}),
-  /** An application asks its member to step down, if it leads. */
-  'node.resigning': Type.Object({}),
+  /** An application asks its member to step down, if it leads, in favour of one of any `successors`. */
+  'node.resigning': Type.Object({ successors: Type.Optional(Type.Array(Type.String())) }),
   /**
    * An announcement was received from a node that belongs to this district and has a compatible
    * cluster configuration. The announcing node may be in a different cluster. An observer is

@@ -17,6 +17,8 @@ export const memberCommands = {
    */
   'actor.commit': Type.Object({
     term: count,
+    /** The version of the leader's machine. A leader of 0.11.0 omits it. */
+    version: Type.Optional(Type.String()),
     text: Type.Optional(Type.String()),
     receipts: Type.Array(receiptSchema),
   }),

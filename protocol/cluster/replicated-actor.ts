@@ -10,6 +10,8 @@ export const VALUE_BYTES_MAX = 110_000;
 export const BATCH_EVENTS_MAX = 256;
 /** Maximum number of receipts in the replicated state. */
 export const RECEIPTS_MAX = 256;
+/** Maximum number of versions of the machine that the replicated state remembers. */
+export const VERSIONS_MAX = 32;
 
 const session = Type.String({
   maxLength: 64,
@@ -29,6 +31,13 @@ export const batchSchema = Type.Object({
   }),
 });
 export type Batch = Static<typeof batchSchema>;
+
+/** What a member tells the leader during a deploy. */
+export interface VersionReport {
+  readonly version: string;
+  /** True if the member's machine can run the committed state, possibly after a migration. */
+  readonly canRun: boolean;
+}
 
 const receiptFields = {
   session,
@@ -51,11 +60,12 @@ export const actorStateSchema = Type.Object(
       maxItems: RECEIPTS_MAX,
     }),
     horizon: count,
+    versions: Type.Optional(Type.Array(Type.String(), { maxItems: VERSIONS_MAX })),
   },
   {
     title: 'Replicated actor',
     description:
-      'The state of an application’s machine as JSON text, after `revision` entries. `receipts` has the last receipt of each recent session, oldest first. `horizon` is the revision of the last receipt that was dropped.',
+      'The state of an application’s machine as JSON text, after `revision` entries. `receipts` has the last receipt of each recent session, oldest first. `horizon` is the revision of the last receipt that was dropped. `versions` has the versions of the machine that led to the state, oldest first.',
   },
 );
 export type ActorState = Static<typeof actorStateSchema>;

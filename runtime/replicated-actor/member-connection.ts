@@ -3,16 +3,19 @@
 import { createActor } from 'xstate';
 import type { MemberNode } from '../../actors/node/member.ts';
 import type { MemberHost } from '../../actors/node/member-host.ts';
-import { termAt } from '../../machines/cluster/consensus/log.ts';
+import { readQuorumStatus } from '../../actors/node/roster-view.ts';
+import { memberStateMachine } from '../../machines/cluster/member/state-machine.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
 import type { Command } from '../../protocol/cluster/log-commands.ts';
 import type { MemberState } from '../../protocol/cluster/member-commands.ts';
-import type { ActorState, Batch } from '../../protocol/cluster/replicated-actor.ts';
+import type { ActorState, Batch, VersionReport } from '../../protocol/cluster/replicated-actor.ts';
+import type { VoterStatus } from '../../protocol/quorum-status.ts';
 import type { ClusterMemberInput } from '../cluster-member/cluster-member.ts';
 import { startMember } from '../cluster-member/join-cluster.ts';
 import { memberRoleMachine } from '../cluster-member/member-role.ts';
 import { runMember } from '../cluster-member/member-run.ts';
 import { readReplica } from '../departure/cluster-view.ts';
+import { watchCatchUp } from './catch-up-watch.ts';
 import type { FencingToken } from './fencing-token.ts';
 import { lacksSecondVoter, watchVote } from './vote-watch.ts';
 
@@ -30,10 +33,13 @@ interface Listeners {
   readonly onCommitted: (actor: ActorState, term: number) => void;
   readonly onVoteChanged: (isVoter: boolean) => void;
   readonly onBatch: (batch: Batch) => void;
+  /** The report is undefined if the member has left. */
+  readonly onReport: (node: string, report: VersionReport | undefined) => void;
   readonly onFailed: (reason: string) => void;
 }
 
-export interface Connection extends Pick<MemberNode, 'send'> {
+export interface Connection extends Pick<MemberNode, 'send' | 'stepDown'> {
+  listVoters(): readonly VoterStatus[];
   propose(command: Command, onRefused: () => void): void;
   close(): void;
 }
@@ -50,26 +56,22 @@ export const connect = (
   role.start();
   let node: MemberNode | undefined;
   let isClosed = false;
-  /** The first commit index that the latest leader has sent. It covers all that preceded this run. */
-  let first = { term: 0, commit: 0 };
-  const watch = (event: BusEvent) => {
+  const watch = (event: BusEvent, isCurrent: () => boolean) => {
     if (event.type === 'replica.forward') listeners.onBatch(event.batch);
-    const isFromLeader =
-      event.type === 'replica.prepare' ||
-      (event.type === 'detector.beat' && event.leader === event.from);
-    if (isFromLeader && event.term > first.term) first = { term: event.term, commit: event.commit };
+    if (event.type === 'replica.report')
+      listeners.onReport(event.from, { version: event.version, canRun: event.canRun });
+    if (event.type === 'membership.left') listeners.onReport(event.peer, undefined);
     if (event.type !== 'replica.committed' && event.type !== 'replica.restored') return;
     const replica = node && readReplica(node.getSnapshot);
     const { actor }: Partial<MemberState> = replica?.state ?? {};
-    if (!replica || !actor || replica.leader === null) return;
-    // Until both hold, the state may be older than one that this member showed before its restart.
-    if (termAt(replica.log, replica.commit) === replica.term && replica.commit >= first.commit)
-      listeners.onCommitted(actor, replica.term);
+    // Until then, the state may be older than one that this member showed before its restart.
+    if (replica && actor && isCurrent()) listeners.onCommitted(actor, replica.term);
   };
   const onCreated = (created: MemberNode) => {
     node = created;
-    created.watch(watch);
-    watchVote(created, expect, listeners.onVoteChanged);
+    const isCurrent = watchCatchUp(created);
+    created.watch((event) => watch(event, isCurrent));
+    watchVote(created, { expect, isCurrent }, listeners.onVoteChanged);
   };
   const leave = runMember(
     JSON.stringify([cluster, id]),
@@ -89,6 +91,9 @@ export const connect = (
   );
   return {
     send: (message, to) => node?.send(message, to),
+    stepDown: (successors) => node?.stepDown(successors),
+    listVoters: () =>
+      (node && readQuorumStatus(memberStateMachine, node.getSnapshot))?.voters ?? [],
     propose: (command, onRefused) => {
       if (node && lacksSecondVoter(node, expect)) onRefused();
       else void node?.propose(command).then(({ problems }) => problems.length > 0 && onRefused());

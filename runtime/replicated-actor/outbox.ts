@@ -68,11 +68,12 @@ export class Outbox {
     this.#items.push({ subject, text: event ? JSON.stringify(event) : '', bytes, done });
   }
 
-  /** Returns the oldest events that fit in one batch. */
-  nextBatch(): Batch['events'] {
+  /** Returns the oldest events that fit in one batch. With `holdsEvents`, only leading reads do. */
+  nextBatch({ holdsEvents = false } = {}): Batch['events'] {
     const events: Batch['events'] = [];
     let bytes = 0;
     for (const item of this.#items) {
+      if (holdsEvents && item.text !== '') break;
       bytes += item.bytes;
       if (events.length === BATCH_EVENTS_MAX || bytes > VALUE_BYTES_MAX) break;
       events.push(item.text);

@@ -206,8 +206,12 @@ const request = <Result>(
     if (!instance)
       throw new CommitError('refused', subject, 'the actor is not from `replicate`, or has failed');
     const { clock, replication } = instance;
-    const reason = `no commit within ${timeoutMs} ms; check that a majority of the voters runs, and that this member reaches the leader`;
-    const onTimeout = () => reject(new CommitError('unknown', subject, reason));
+    const onTimeout = () => {
+      const advice =
+        replication.reasonToWait ??
+        'check that a majority of the voters runs, and that this member reaches the leader';
+      reject(new CommitError('unknown', subject, `no commit within ${timeoutMs} ms; ${advice}`));
+    };
     const timer = timeoutMs < 2 ** 31 ? clock.setTimeout(onTimeout, timeoutMs) : undefined;
     replication.submit(event, (error) => {
       clock.clearTimeout(timer);

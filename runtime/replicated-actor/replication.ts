@@ -16,12 +16,15 @@ import type { MemberHost } from '../../actors/node/member-host.ts';
 import { primaryMachine } from '../../machines/cluster/replicated-actor/primary.ts';
 import { senderMachine } from '../../machines/cluster/replicated-actor/sender.ts';
 import type { ActorState } from '../../protocol/cluster/replicated-actor.ts';
+import { messageOf } from '../../protocol/error-message.ts';
 import { ChildEvents } from './child-events.ts';
 import type { FencingToken } from './fencing-token.ts';
 import { MachineRunner } from './machine-runner.ts';
 import type { MachineSteps } from './machine-steps.ts';
+import { listVersions, nameSystemVersion } from './machine-version.ts';
 import { type Connection, connect, type MemberOptions } from './member-connection.ts';
-import { type OnOutcome, Outbox } from './outbox.ts';
+import { CommitError, describeRequest, type OnOutcome, Outbox } from './outbox.ts';
+import { Rollout } from './rollout.ts';
 import { type Migrate, restore } from './stored-machine.ts';
 
 /** What the snapshot of a replicated actor says about its replication. */
@@ -35,6 +38,11 @@ export interface ReplicationStatus {
    * a restart or a replacement, the next member may stop once this is true.
    */
   readonly isVoter: boolean;
+  /**
+   * Says why this member's machine cannot run the committed state. The member then only stores and
+   * votes, and its snapshot stays as it was.
+   */
+  readonly incompatibility?: string;
 }
 
 export interface Update {
@@ -65,11 +73,15 @@ export class Replication {
   readonly #outbox = new Outbox();
   readonly #sender: Actor<typeof senderMachine>;
   readonly #primary: Actor<typeof primaryMachine>;
+  readonly #version: string;
   #connection: Connection | undefined;
+  #rollout: Rollout | undefined;
   #childEvents: ChildEvents | undefined;
   #runner: MachineRunner | undefined;
   #token: FencingToken = { cluster: '', term: 0 };
   #committed: ActorState | undefined;
+  /** The last committed state that this member could restore. */
+  #shown: ActorState | undefined;
   #leader: string | null = null;
   #isVoter = false;
   /** Set by `primary` if the entry that is being reported is this member's. */
@@ -80,6 +92,7 @@ export class Replication {
   constructor(options: ReplicationOptions) {
     this.#options = options;
     const { clock, member } = options;
+    this.#version = nameSystemVersion(options.machine);
     const shared = { clock, ...(member.inspect && { inspect: member.inspect }) };
     const session = randomBytes(12).toString('base64url');
     this.#sender = createActor(senderMachine, { ...shared, input: { session } });
@@ -89,7 +102,7 @@ export class Replication {
   }
 
   start(): void {
-    const { steps, scope, member, system, onFailed } = this.#options;
+    const { steps, scope, member, system, clock, onError, onFailed } = this.#options;
     this.#childEvents = steps.hasChildren ? new ChildEvents(scope) : undefined;
     this.#sender.start();
     this.#primary.start();
@@ -102,10 +115,18 @@ export class Replication {
         onVoteChanged: (isVoter) => this.#defer(() => this.#changeVote(isVoter)),
         onBatch: (batch) =>
           this.#defer(() => this.#primary.send({ type: 'batch.received', batch })),
+        onReport: (node, report) => this.#defer(() => this.#rollout?.recordReport(node, report)),
         onFailed: (reason) => this.#defer(() => onFailed(new Error(reason))),
       },
       system,
     );
+    const [connection, version] = [this.#connection, this.#version];
+    this.#rollout = new Rollout({ id: member.id, version, clock, connection, onError });
+  }
+
+  /** Says why this member's events cannot commit for now, if it knows. */
+  get reasonToWait(): string | undefined {
+    return this.#rollout?.incompatibility ?? this.#rollout?.reasonToWait;
   }
 
   /** Handles an event that was sent to the actor, by anybody or by an actor that it has invoked. */
@@ -117,7 +138,12 @@ export class Replication {
 
   /** Queues an event, or a read for null. What is queued in one turn goes into one batch. */
   submit(event: AnyEventObject | null, done: OnOutcome): void {
-    this.#outbox.add(event, done);
+    this.#outbox.add(event, (error) => {
+      const reason = event === null && !error ? this.#rollout?.incompatibility : undefined;
+      done(
+        reason === undefined ? error : new CommitError('refused', describeRequest(event), reason),
+      );
+    });
     this.#scheduleFlush();
   }
 
@@ -125,6 +151,7 @@ export class Replication {
     if (this.#isStopped) return;
     this.#isStopped = true;
     this.#runner?.stop();
+    this.#rollout?.stop();
     this.#sender.stop();
     this.#primary.stop();
     this.#childEvents?.close();
@@ -152,7 +179,9 @@ export class Replication {
     this.#isFlushDue = true;
     this.#defer(() => {
       this.#isFlushDue = false;
-      const events = this.#sender.getSnapshot().value === 'idle' ? this.#outbox.nextBatch() : [];
+      if (this.#sender.getSnapshot().value !== 'idle') return;
+      const holdsEvents = this.#rollout?.reasonToWait !== undefined;
+      const events = this.#outbox.nextBatch({ holdsEvents });
       if (events.length > 0) this.#sender.send({ type: 'events.queued', events });
     });
   }
@@ -163,9 +192,11 @@ export class Replication {
     this.#publish({});
     if (this.#isStopped) return;
     this.#sender.send({ type: 'leader.changed', leader });
-    if (!token) return;
-    this.#token = token;
-    this.#primary.send({ type: 'leadership.began', term: token.term });
+    this.#token = token ?? this.#token;
+    this.#rollout?.changeLeader(
+      leader,
+      token && (() => this.#primary.send({ type: 'leadership.began', term: token.term })),
+    );
   }
 
   #changeVote(isVoter: boolean): void {
@@ -183,10 +214,16 @@ export class Replication {
     this.#primary.send({ type: 'actor.committed', ledger, term });
     const runner = this.#committedRunner;
     this.#committedRunner = undefined;
-    const snapshot =
-      text === before?.text
-        ? undefined
-        : (runner?.snapshot ?? restore(machine, text, migrate).snapshot);
+    let snapshot: AnyMachineSnapshot | undefined;
+    let incompatibility: string | undefined;
+    try {
+      if (text !== this.#shown?.text)
+        snapshot = runner?.snapshot ?? restore(machine, text, migrate).snapshot;
+      this.#shown = actor;
+    } catch (error) {
+      incompatibility = messageOf(error);
+    }
+    this.#rollout?.recordState(listVersions(actor, machine), incompatibility);
     this.#publish({ snapshot, runEffects: runner && (() => runner.runEffects()) });
     if (this.#isStopped) return;
     this.#sender.send({ type: 'actor.committed', ledger });
@@ -195,9 +232,15 @@ export class Replication {
   }
 
   #publish(update: Omit<Update, 'replication'>): void {
-    const revision = this.#committed?.revision ?? 0;
+    const revision = this.#shown?.revision ?? 0;
+    const incompatibility = this.#rollout?.incompatibility;
     // The vote can be reported just before the first state.
-    const replication = { leader: this.#leader, revision, isVoter: this.#isVoter && revision > 0 };
+    const replication = {
+      leader: this.#leader,
+      revision,
+      isVoter: this.#isVoter && revision > 0,
+      ...(incompatibility !== undefined && { incompatibility }),
+    };
     this.#options.onUpdate({ ...update, replication });
   }
 
@@ -238,7 +281,7 @@ export class Replication {
     });
     primary.on('entry.propose', ({ command }) => {
       const runner = this.#runner;
-      this.#connection?.propose(command, () =>
+      this.#connection?.propose({ ...command, version: this.#version }, () =>
         this.#defer(() => runner === this.#runner && primary.send({ type: 'entry.refused' })),
       );
     });

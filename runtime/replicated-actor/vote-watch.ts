@@ -6,7 +6,6 @@
  * that long, so the member waits until a committed set is odd. Two voters cannot be replaced.
  */
 import type { MemberNode } from '../../actors/node/member.ts';
-import { termAt } from '../../machines/cluster/consensus/log.ts';
 import { isVoter } from '../../machines/cluster/consensus/quorum.ts';
 import { votersOf } from '../../machines/cluster/consensus/replica-state.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
@@ -34,36 +33,28 @@ export const lacksSecondVoter = ({ getSnapshot }: Node, expect: number): boolean
   return expect > 1 && replica !== undefined && votersOf(replica).voters.length === 1;
 };
 
-const hasCurrentVote = ({ getSnapshot }: Node, leaderCommit: number): boolean => {
+const hasSettledVote = ({ getSnapshot }: Node): boolean => {
   const [replica, election] = [readReplica(getSnapshot), getSnapshot('election')?.context];
   if (!replica || !election?.leader || election.isCopy) return false;
   if (getSnapshot('electorate')?.context.cannotWrite) return false;
-  const { id, store, log, commit } = replica;
+  const { id, store, commit } = replica;
   const { voters, index } = votersOf(replica);
-  const isCurrent = commit >= leaderCommit && termAt(log, commit) === election.term;
   const isSettled = index <= commit && (voters.length % 2 === 1 || voters.length === 2);
-  return isCurrent && isSettled && isVoter({ id, store, voters });
+  return isSettled && isVoter({ id, store, voters });
 };
 
 /** Calls `onChange` for one incarnation, first with false. */
 export const watchVote = (
   node: Node,
-  expect: number,
+  { expect, isCurrent }: { readonly expect: number; readonly isCurrent: () => boolean },
   onChange: (isVoter: boolean) => void,
 ): void => {
-  /** The commit index in the leader's message that made this member follow it. */
-  let leaderCommit = 0;
   let last = false;
-  const isReady = () => hasCurrentVote(node, leaderCommit) && !lacksSecondVoter(node, expect);
+  const isReady = () => isCurrent() && hasSettledVote(node) && !lacksSecondVoter(node, expect);
   onChange(last);
   node.watch((event: BusEvent) => {
-    if (event.type === 'replica.prepare' || event.type === 'detector.beat') {
-      const isFromLeader = event.type === 'replica.prepare' || event.leader === event.from;
-      if (isFromLeader && node.getSnapshot('election')?.context.leader !== event.from)
-        leaderCommit = Math.max(leaderCommit, event.commit);
-    } else if (CAUSES.has(event.type) && isReady() !== last) {
-      last = !last;
-      onChange(last);
-    }
+    if (!CAUSES.has(event.type) || isReady() === last) return;
+    last = !last;
+    onChange(last);
   });
 };

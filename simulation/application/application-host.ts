@@ -26,11 +26,10 @@ export type RootActor = Pick<Actor<AnyActorLogic>, 'clock'> & {
 /** Creates the root actor of a process, with XState's option `clock`, but does not start it. */
 export type CreateRootActor<Root> = (id: string, clock: RootActor['clock']) => Root;
 
-export interface Surroundings<Root> {
+export interface Surroundings {
   readonly seed: number;
   readonly clock: VirtualClock;
   readonly network: MemoryNetwork;
-  readonly create: CreateRootActor<Root>;
   readonly note: (text: string) => void;
   readonly fail: (error: unknown) => void;
   readonly onAddressAdded: () => void;
@@ -48,12 +47,15 @@ export class ApplicationHost<Root extends RootActor> {
   readonly clock: HostClock;
   /** The disk of each member, by its name on the network. */
   readonly disks = new Map<string, Disk>();
-  readonly #surroundings: Surroundings<Root>;
+  /** The application that is installed. It takes effect at the next start. */
+  create: CreateRootActor<Root>;
+  readonly #surroundings: Surroundings;
   readonly #random: Random;
   #current: Process<Root> | undefined;
 
-  constructor(id: string, surroundings: Surroundings<Root>) {
+  constructor(id: string, create: CreateRootActor<Root>, surroundings: Surroundings) {
     this.id = id;
+    this.create = create;
     this.#surroundings = surroundings;
     this.#random = createRandom(surroundings.seed, `host ${id}`);
     const offsetMs = this.#random.below(CLOCK_OFFSET_MS_MAX);
@@ -71,17 +73,16 @@ export class ApplicationHost<Root extends RootActor> {
     if (this.#current?.isStopping) this.kill();
     if (this.#current) return;
     for (const disk of this.disks.values()) disk.settle(loss);
-    const { create, fail } = this.#surroundings;
     // An application under load may fire timers at any rate.
     const loop = new EventLoop(this.clock, () => {});
     const { now, setTimeout, clearTimeout } = loop;
     const placeMember: HostingClock['placeMember'] = (options) => this.#placeMember(loop, options);
     const clock: HostingClock = { now, setTimeout, clearTimeout, placeMember };
-    const actor = create(this.id, clock);
+    const actor = this.create(this.id, clock);
     if (actor?.clock !== clock)
       throw new Error('`create` must return `createActor(logic, { clock })`, with the given clock');
     this.#current = { loop, actor, isStopping: false, stalls: 0 };
-    actor.subscribe({ error: fail });
+    actor.subscribe({ error: this.#surroundings.fail });
     actor.start();
   }
 

@@ -8,8 +8,17 @@ import { createRandom, type Random } from '../district/random.ts';
 import type { DiskLoss } from '../district/simulated-disk.ts';
 import { VirtualClock } from '../district/virtual-clock.ts';
 import type { FaultTarget } from '../scenarios/faults.ts';
-import { ApplicationHost, type CreateRootActor, type RootActor } from './application-host.ts';
+import {
+  ApplicationHost,
+  type CreateRootActor,
+  type RootActor,
+  type Surroundings,
+} from './application-host.ts';
 import { runMembers } from './simulated-member.ts';
+
+/** The time that a deploy allows a process to stop, and its successor to join. */
+const DEPLOY_STOP_MS = 2_000;
+const DEPLOY_JOIN_MS = 5_000;
 
 /** One run of {@link simulateCluster}. */
 export interface SimulatedCluster<Root> {
@@ -24,8 +33,24 @@ export interface SimulatedCluster<Root> {
   runFor(ms: number, until?: () => boolean): Promise<boolean>;
   /** Kills a process, as SIGKILL does. */
   kill(id: string): void;
+  /** Stops a process's root actor, as an application does on SIGTERM. */
+  stop(id: string): void;
   /** Starts a process that is down. */
   restart(id: string): void;
+  /** Kills a process, and empties its disk. */
+  loseDisk(id: string): void;
+  /**
+   * Kills a process for good, and starts one with a new id and an empty disk. The faults that are
+   * still due for the old id hit the new one.
+   */
+  replace(id: string, newId: string): void;
+  /**
+   * Restarts processes one at a time with another version of the application, which they keep from
+   * then on. It advances time by 7 s for each.
+   *
+   * @param ids The processes, in order. Defaults to all.
+   */
+  deploy(create: CreateRootActor<Root>, ids?: readonly string[]): Promise<void>;
   /** Splits the network into these sides. The hosts that are not listed form one more side. */
   partition(sides: readonly (readonly string[])[]): void;
 }
@@ -44,7 +69,10 @@ export class ClusterRun<Root extends RootActor> implements SimulatedCluster<Root
   readonly history: string[] = [];
   readonly #clock = new VirtualClock();
   readonly #network: MemoryNetwork;
-  readonly #hosts: ReadonlyMap<string, ApplicationHost<Root>>;
+  readonly #hosts: Map<string, ApplicationHost<Root>>;
+  /** The id that has taken the place of each replaced one. */
+  readonly #successors = new Map<string, string>();
+  readonly #surroundings: Surroundings;
   readonly #invariant: Options<Root>['invariant'];
   /** The hosts that have lost power, and therefore reset no connection. */
   readonly #silent = new Set<string>();
@@ -58,10 +86,9 @@ export class ClusterRun<Root extends RootActor> implements SimulatedCluster<Root
     this.#invariant = invariant;
     const random = createRandom(seed, 'network').next;
     this.#network = new MemoryNetwork({ random, later: clock.setTimeout });
-    const surroundings = {
+    this.#surroundings = {
       seed,
       clock,
-      create,
       network: this.#network,
       note: (text: string) => this.#note(text),
       fail: (error: unknown) => {
@@ -69,7 +96,9 @@ export class ClusterRun<Root extends RootActor> implements SimulatedCluster<Root
       },
       onAddressAdded: () => this.#applyPartition(),
     };
-    this.#hosts = new Map(ids.map((id) => [id, new ApplicationHost(id, surroundings)]));
+    this.#hosts = new Map(
+      ids.map((id) => [id, new ApplicationHost(id, create, this.#surroundings)]),
+    );
   }
 
   get actors(): ReadonlyMap<string, Root> {
@@ -96,23 +125,61 @@ export class ClusterRun<Root extends RootActor> implements SimulatedCluster<Root
 
   kill = (id: string, { silent = false } = {}): void => {
     const host = this.#hostOf(id);
-    this.#note((silent ? faultNotes.killHost : faultNotes.kill)(id).message);
-    if (silent) this.#silent.add(id);
+    this.#note((silent ? faultNotes.killHost : faultNotes.kill)(host.id).message);
+    if (silent) this.#silent.add(host.id);
     this.#applyPartition();
     host.kill();
   };
 
   restart = (id: string, loss: DiskLoss = {}): void => {
     const host = this.#hostOf(id);
-    this.#note(faultNotes.start(id).message);
-    if (this.#silent.delete(id)) this.#applyPartition();
+    this.#note(faultNotes.start(host.id).message);
+    if (this.#silent.delete(host.id)) this.#applyPartition();
     host.start(loss);
   };
 
-  stop(id: string): void {
-    this.#note(faultNotes.stop(id).message);
-    this.#hostOf(id).stop();
-  }
+  stop = (id: string): void => {
+    const host = this.#hostOf(id);
+    this.#note(faultNotes.stop(host.id).message);
+    host.stop();
+  };
+
+  loseDisk = (id: string): void => {
+    const host = this.#hostOf(id);
+    this.#note(`${host.id} loses its disk`);
+    host.kill();
+    for (const disk of host.disks.values()) disk.settle({ wipe: true });
+  };
+
+  replace = (id: string, newId: string): void => {
+    const host = this.#hostOf(id);
+    if (!newId || this.#hosts.has(newId) || this.#successors.has(newId))
+      throw new Error(
+        `replace needs an id that is new, but got ${newId}; to keep an id, use loseDisk and restart`,
+      );
+    this.#note(`${newId} replaces ${host.id}`);
+    host.kill();
+    this.#silent.delete(host.id);
+    this.#hosts.delete(host.id);
+    this.#successors.set(host.id, newId);
+    this.#hosts.set(newId, new ApplicationHost(newId, host.create, this.#surroundings));
+    this.restart(newId);
+  };
+
+  deploy = async (
+    create: CreateRootActor<Root>,
+    ids: readonly string[] = [...this.#hosts.keys()],
+  ): Promise<void> => {
+    for (const id of ids) {
+      const host = this.#hostOf(id);
+      this.#note(`${host.id} gets another version`);
+      host.create = create;
+      this.stop(id);
+      await this.runFor(DEPLOY_STOP_MS);
+      this.restart(id);
+      await this.runFor(DEPLOY_JOIN_MS);
+    }
+  };
 
   stall(id: string, ms: number): void {
     this.#note(faultNotes.stall(id, ms).message);
@@ -157,6 +224,8 @@ export class ClusterRun<Root extends RootActor> implements SimulatedCluster<Root
   #hostOf(id: string): ApplicationHost<Root> {
     const host = this.#hosts.get(id);
     if (host) return host;
+    const successor = this.#successors.get(id);
+    if (successor !== undefined) return this.#hostOf(successor);
     throw new Error(`there is no process ${id}; use one of ${[...this.#hosts.keys()].join(', ')}`);
   }
 

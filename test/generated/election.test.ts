@@ -65,7 +65,7 @@ const usual = {
     granted: true, lastTerm: 0, lastIndex: 0,
   },
   'membership.left': { type: 'membership.left', peer: 'a', how: 'goodbye', reason: 'a reason' },
-  'node.resigning': { type: 'node.resigning' },
+  'node.resigning': { type: 'node.resigning', successors: [] },
   'progress.stalled': { type: 'progress.stalled', reason: 'a reason' },
   'replica.appended': {
     type: 'replica.appended', index: 1, term: 0, matched: 1, commit: 1, hasUnflushed: true,
@@ -302,6 +302,9 @@ const events = {
   'election.vote, term 3': { ...usual['election.vote'], term: 3 },
   'election.vote, term 4': { ...usual['election.vote'], term: 4 },
   'membership.left, peer c': { ...usual['membership.left'], peer: 'c' },
+  'node.resigning, no successors': { type: 'node.resigning' },
+  'node.resigning, successors c': { ...usual['node.resigning'], successors: ['c'] },
+  'node.resigning, successors x': { ...usual['node.resigning'], successors: ['x'] },
   'replica.appended, commit 0': { ...usual['replica.appended'], commit: 0 },
   'replica.appended, commit 0, no hasUnflushed, index 2, matched 0, t': {
     type: 'replica.appended', index: 2, term: 2, matched: 0, commit: 0,
@@ -959,6 +962,7 @@ given('a node; replica.configured; wait', `
   storage.written → stays
   storage.written, owner other, ticket 0 → stays
   clock.due → stays
+  node.resigning → stays
   replica.drained → stays
   clock.jumped → stays
   election.claim, from b, transfer true → stays
@@ -1261,6 +1265,7 @@ given('a node; replica.configured; detector.beat; election.handover; storage.wri
   storage.written, ticket 2 → stays
   storage.written, owner other → stays
   clock.due → stays
+  node.resigning → stays
   replica.drained → stays
   clock.jumped → stays
   election.claim, from b, term 3, transfer true → stays
@@ -1452,7 +1457,8 @@ given('a node; replica.configured; detector.beat; election.handover; storage.wri
     says election.lost {term: 2, code: commitsStalled, reason: stepped down: a reason}
     leader = null; lostLeader = b; attempt = 6; granted = []
     place of follower.leaderless in 1350 ms
-  node.resigning → stays; resignedTerm = 2
+  node.resigning, successors x → stays; resignedTerm = 2; successors = [x]
+  node.resigning, no successors → stays; resignedTerm = 2
   replica.drained, holders a → stays
   replica.drained → stays
   clock.jumped, byMs 0 → follower.leaderless
@@ -1974,12 +1980,21 @@ given('a node; replica.configured; wait; election.lean; storage.written; electio
   replica.drained → stays
 `);
 
-given('a node; replica.configured; wait; election.lean; storage.written; election.vote, term 2; detector.beat, leader b, term 2; node.resigning', `
+given('a node; replica.configured; wait; election.lean; storage.written; election.vote, term 2; detector.beat, leader b, term 2; node.resigning, no successors', `
   in leader
   replica.drained, holders a → follower.leaderless
     says election.lost {term: 2, code: leadershipTransferred, reason: stepped down: on request}
     says wire.send {to: a, message: election.handover {term: 2}}
     leader = null; lostLeader = b; attempt = 6; granted = []; followers.a = null
+    place of follower.leaderless in 1350 ms
+`);
+
+given('a node; replica.configured; wait; election.lean; storage.written; election.vote, term 2; detector.beat, leader b, term 2; detector.beat, from c, leader b, store sc, term 2; node.resigning, successors c', `
+  in leader
+  replica.drained, holders a → follower.leaderless
+    says election.lost {term: 2, code: leadershipTransferred, reason: stepped down: on request}
+    says wire.send {to: c, message: election.handover {term: 2}}
+    leader = null; lostLeader = b; attempt = 6; granted = []; followers.a = null; followers.c = null
     place of follower.leaderless in 1350 ms
 `);
 

@@ -79,6 +79,8 @@ export interface Context extends LogEnd {
   readonly isTransfer: boolean;
   /** The last term in which this node was asked to step down. */
   readonly resignedTerm?: number;
+  /** The voters that may succeed it in that term, unless all may. */
+  readonly successors?: readonly string[] | undefined;
   /** The nodes that have led without entries that this node knows to be committed. */
   readonly staleLeaders?: readonly string[];
   /** True while this node's store is a copy that has not caught up with a leader. */
@@ -519,7 +521,9 @@ export const electionSetup = setup({
      */
     transferLeadership: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'replica.drained');
-      const to = chooseSuccessor(context, event.holders, event.at);
+      const successors = context.resignedTerm === context.term ? context.successors : undefined;
+      const voters = context.voters.filter(({ node }) => successors?.includes(node) ?? true);
+      const to = chooseSuccessor({ ...context, voters }, event.holders, event.at);
       if (to === undefined) return;
       const message = { type: 'election.handover' as const, term: context.term };
       enqueue.emit({ type: 'wire.send', to, message });

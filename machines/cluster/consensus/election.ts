@@ -487,7 +487,10 @@ export const electionMachine = electionSetup.createMachine({
         },
         'node.resigning': {
           description: 'Asked to step down: waits for the followers to catch up.',
-          actions: assign({ resignedTerm: ({ context }) => context.term }),
+          actions: assign({
+            resignedTerm: ({ context }) => context.term,
+            successors: ({ event }) => event.successors,
+          }),
         },
         'replica.drained': [
           {

@@ -17,12 +17,19 @@ import {
   continuesLedger,
   EMPTY_LEDGER,
   RECEIPTS_MAX,
+  VERSIONS_MAX,
 } from '../../../protocol/cluster/replicated-actor.ts';
 import { applyClusterCommand } from '../commands/cluster-commands.ts';
 import { memoiseApply, type StateMachine } from '../state-machine.ts';
 
 const ORIGIN = 'application';
 const NO_REGISTERS = { cluster: ORIGIN, term: 0, count: 0, records: [], held: [], conflicts: [] };
+
+/** A rollback forgets the later versions, so that their events wait again at the next deploy. */
+const recordVersion = (version: string, versions: readonly string[] = []): string[] =>
+  versions.includes(version)
+    ? versions.slice(0, versions.indexOf(version) + 1)
+    : [...versions, version].slice(-VERSIONS_MAX);
 
 export const applyActorCommit = <S extends MemberState>(
   state: S,
@@ -40,6 +47,9 @@ export const applyActorCommit = <S extends MemberState>(
     text: command.text ?? before.text,
     receipts: receipts.slice(-RECEIPTS_MAX),
     horizon: receipts.at(-RECEIPTS_MAX - 1)?.revision ?? before.horizon,
+    ...(command.version !== undefined && {
+      versions: recordVersion(command.version, state.actor?.versions),
+    }),
   };
   return { ...state, actor };
 };

@@ -276,8 +276,11 @@ describe('a stored state', () => {
     cluster.machine = changed;
     const members = IDS.map((id) => cluster.start(id));
     await cluster.run(20_000);
-    for (const { errors } of members)
-      expect(String(errors)).toMatch(/stored state {"on":"low"}.*kept.*pass `migrate`/s);
+    for (const { actor, warnings } of members) {
+      const { incompatibility = '' } = actor.getSnapshot().replication;
+      expect(incompatibility).toMatch(/stored state {"on":"low"}.*kept.*pass `migrate`/s);
+      expect(warnings).toEqual([expect.stringContaining(incompatibility)]);
+    }
     cluster.machine = first;
     const { leader } = await restartAll(cluster);
     expect(leader.actor.getSnapshot().value).toEqual({ on: 'low' });

@@ -124,6 +124,12 @@ const leadershipTransfers = [
   [report('a', { store: 'other' }), drain([])],
   [report('a', { term: 1 })],
   [report('a', {}), receive({ type: 'node.resigning' }), drain(['a'])],
+  [
+    report('a', {}),
+    report('c', {}),
+    receive({ type: 'node.resigning', successors: ['c'] }),
+    drain(['a']),
+  ],
 ].map((moves) => [...becomesLeader, ...moves]);
 
 const leaderIsStale = receive({ type: 'replica.diverged', leaders: ['a'] });
