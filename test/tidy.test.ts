@@ -377,6 +377,7 @@ describe('every event', () => {
     [
       ...within('machines', 'actors'),
       readSource('runtime/cluster-member/member-exchange.ts', 'runtime'),
+      readSource('runtime/replicated-actor/rollout.ts', 'runtime'),
     ].flatMap(({ code }) =>
       [...code.matchAll(/type: '([a-z]+\.[a-zA-Z]+)'/g)].map(([, type]) => type),
     ),
