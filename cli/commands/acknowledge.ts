@@ -8,7 +8,7 @@ import { formatNames } from '../../protocol/list-text.ts';
 import { acknowledgeAlarms } from '../../runtime/district/operator/alarm-acknowledgement.ts';
 import { ClusterCommand } from '../options/cluster-command.ts';
 import { withDistrictAction } from '../options/district-action.ts';
-import { findUserName } from '../options/district-connection.ts';
+import { findUserName, reasonOption } from '../options/district-connection.ts';
 import { USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
 import { warn } from '../options/operator-command.ts';
 
@@ -22,6 +22,7 @@ const definition = new ClusterCommand('acknowledge', { toleratesMistakes: true }
     'subject of the alarm: an intersection, sensor or node, as shown by greenwave status',
   )
   .option('--by <name>', 'name of the acknowledging operator (default: your user name)')
+  .addOption(reasonOption())
   .document({
     notes: [
       'The alarm stays active until its cause is resolved. The operator’s name appears in ' +

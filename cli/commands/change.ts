@@ -14,7 +14,7 @@ import {
 import type { JoinOptions } from '../../runtime/district/operator/observer.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { ClusterCommand, nameDistrictSource } from '../options/cluster-command.ts';
-import { readDistrictState, runInDistrict } from '../options/district-connection.ts';
+import { auditOptions, readDistrictState, runInDistrict } from '../options/district-connection.ts';
 import { UNKNOWN_OUTCOME } from '../options/documented-command.ts';
 import { createProgressPrinter } from '../options/operator-command.ts';
 import { insecureOption, keyFileOption, networkOptions } from '../options/options.ts';
@@ -33,6 +33,7 @@ export const changeCommand: ClusterCommand = new ClusterCommand('change', {
   .addDistrictArgument({ description: 'district file with the new description' })
   .option('--dry-run', 'only show the differences; needs no permission')
   .option('--confirm <code>', 'confirm a removed rule or a shortened time, with the printed code')
+  .addOptions(auditOptions())
   .addOptions(networkOptions())
   .addOption(keyFileOption())
   .addOption(insecureOption())

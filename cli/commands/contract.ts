@@ -20,7 +20,7 @@ import type { Observer } from '../../runtime/district/operator/observer.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import { ClusterCommand } from '../options/cluster-command.ts';
-import { byOption, findUserName } from '../options/district-connection.ts';
+import { auditOptions, findUserName } from '../options/district-connection.ts';
 import { UNKNOWN_OUTCOME, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
 import { createProgressPrinter, runOperatorCommand } from '../options/operator-command.ts';
 import { operatorOptions } from '../options/options.ts';
@@ -39,7 +39,7 @@ export const contractCommand: ClusterCommand = new ClusterCommand('contract', {
   .argument('<file>', 'district file, or a file that contains only a "timing" object')
   .addDistrictArgument({ firstDefault: 'FILE if it is a district file' })
   .option('--withdraw', 'roll back a pending change')
-  .addOption(byOption())
+  .addOptions(auditOptions())
   .addOptions(operatorOptions())
   .document({
     notes: [

@@ -19,7 +19,7 @@ import {
 import { submitOrder } from '../../runtime/district/operator/order-submission.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import { ClusterCommand } from '../options/cluster-command.ts';
-import { byOption, readDistrictState, runInDistrict } from '../options/district-connection.ts';
+import { auditOptions, readDistrictState, runInDistrict } from '../options/district-connection.ts';
 import { UNKNOWN_OUTCOME, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
 import { readInvocation } from '../options/invocation.ts';
 import { warn } from '../options/operator-command.ts';
@@ -70,7 +70,7 @@ export const orderCommand: ClusterCommand = new ClusterCommand('order', { tolera
     'end the override at this time in the district’s time zone, such as 17:30 or 2026-12-24T17:30',
     parseEndTime,
   )
-  .addOption(byOption())
+  .addOptions(auditOptions())
   .addOptions(operatorOptions())
   .document({
     notes: [

@@ -18,7 +18,7 @@ import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import { ClusterCommand } from '../options/cluster-command.ts';
-import { byOption, runInDistrict } from '../options/district-connection.ts';
+import { auditOptions, runInDistrict } from '../options/district-connection.ts';
 import { UNKNOWN_OUTCOME, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
 import { positiveDurationUpTo } from '../options/durations.ts';
 import type { Completion } from '../options/operator-command.ts';
@@ -69,7 +69,7 @@ export const planCommand: ClusterCommand = new ClusterCommand('plan', { tolerate
     parseSplits,
   )
   .option('--automatic', 'cancel the manually applied plan and return to automatic plan selection')
-  .addOption(byOption())
+  .addOptions(auditOptions())
   .addOptions(operatorOptions())
   .document({
     notes: [
@@ -172,9 +172,9 @@ const assertNoConflicts = (
   }
 };
 
-const finishAdoption = ({ result, finish }: Completion<PlanResult>): never => {
+const finishAdoption = ({ result, finish }: Completion<PlanResult>): void => {
   const outcome = findUnconfirmed(result).length === 0 ? 'done' : 'pending';
-  return finish(outcome === 'done' ? 0 : 1, { outcome, ...result }, formatPlanResult(result));
+  finish(outcome === 'done' ? 0 : 1, { outcome, ...result }, formatPlanResult(result));
 };
 
 const adoptFile = async (

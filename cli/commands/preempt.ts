@@ -18,7 +18,7 @@ import {
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import { ClusterCommand } from '../options/cluster-command.ts';
-import { awaitRegistration, byOption, runInDistrict } from '../options/district-connection.ts';
+import { auditOptions, awaitRegistration, runInDistrict } from '../options/district-connection.ts';
 import { UNKNOWN_OUTCOME, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
 import { rejectFileAsName } from '../options/omitted-name.ts';
 import { runOperatorCommand } from '../options/operator-command.ts';
@@ -68,7 +68,7 @@ export const preemptCommand: ClusterCommand = new ClusterCommand('preempt', {
     'set the preemption input of the cabinet on this host; works without a connection to ' +
       'the district',
   )
-  .addOption(byOption())
+  .addOptions(auditOptions())
   .addOptions(operatorOptions())
   .document({
     notes: [

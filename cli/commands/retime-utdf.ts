@@ -52,7 +52,8 @@ import { describeVerification, findsLoss } from '../../studies/scenario/verifica
 import { withProgress } from '../output/progress.ts';
 import { startProgressBar } from '../output/progress-bar.ts';
 import { printOutput } from '../output/result.ts';
-import { formatSheet, formatUtdfRetiming } from '../output/retime-utdf-text.ts';
+import { formatUtdfRetiming } from '../output/retime-utdf-text.ts';
+import { formatSheet } from '../output/row-text.ts';
 
 export interface UtdfRetimeOptions extends ForceOption, SynchroInputOptions {
   readonly output?: string;

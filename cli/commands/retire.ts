@@ -27,7 +27,7 @@ import { formatLocalCommand } from '../../runtime/io/local-command.ts';
 import type { Keyring } from '../../runtime/keys/authentication/keyring.ts';
 import { loadKeyring } from '../../runtime/keys/keyring.ts';
 import { ClusterCommand } from '../options/cluster-command.ts';
-import { byOption, findUserName, readDistrictState } from '../options/district-connection.ts';
+import { auditOptions, findUserName, readDistrictState } from '../options/district-connection.ts';
 import { UNKNOWN_OUTCOME } from '../options/documented-command.ts';
 import { readInvocation } from '../options/invocation.ts';
 import { KEY_WAIT_S } from '../options/key-options.ts';
@@ -67,7 +67,7 @@ export const retireCommand: ClusterCommand = new ClusterCommand('retire')
     new Option('--kind <kind>', 'needed if an id names both').choices(['node', 'intersection']),
   )
   .option('--dry-run', 'only show what would be removed; needs no permission')
-  .addOption(byOption())
+  .addOptions(auditOptions())
   .addOptions(networkOptions())
   .addOption(keyFileOption())
   .addOption(insecureOption())

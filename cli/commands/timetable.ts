@@ -13,7 +13,7 @@ import { formatDuration } from '../../runtime/durations.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { ClusterCommand } from '../options/cluster-command.ts';
 import { withDistrictAction } from '../options/district-action.ts';
-import { byOption } from '../options/district-connection.ts';
+import { auditOptions } from '../options/district-connection.ts';
 import { UNKNOWN_OUTCOME, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
 import { describeTimetable } from '../output/timetable-text.ts';
 
@@ -32,7 +32,7 @@ const definition = new ClusterCommand('timetable', {
     (row: string, rows: readonly string[] = []) => [...rows, row],
   )
   .option('--from-file', 'revert to the schedule in the district file')
-  .addOption(byOption())
+  .addOptions(auditOptions())
   .document({
     notes: [
       `Plan names refer to the district file; \`${AUTOMATIC_PLAN}\` starts the default ` +

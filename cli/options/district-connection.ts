@@ -4,8 +4,9 @@
  */
 
 import { userInfo } from 'node:os';
-import { Option } from 'commander';
+import { InvalidArgumentError, Option } from 'commander';
 import type { NatsOptions } from '../../gateways/city/client/connection.ts';
+import { AUDIT_REASON_CHARS_MAX } from '../../protocol/cluster/audit.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { completeObstacle, formatObstacle } from '../../protocol/district/status/obstacle.ts';
 import type { Invocation } from '../../protocol/suggested-command.ts';
@@ -30,6 +31,17 @@ import {
 /** Creates `--by`, for commands that appear in the district's history. */
 export const byOption = (): Option =>
   new Option('--by <name>', 'name to record in the history (default: your login name)');
+
+const parseReason = (text: string): string => {
+  if (text.length <= AUDIT_REASON_CHARS_MAX) return text;
+  throw new InvalidArgumentError(`It must have at most ${AUDIT_REASON_CHARS_MAX} characters.`);
+};
+
+/** Creates `--reason`, for the same commands. */
+export const reasonOption = (): Option =>
+  new Option('--reason <text>', 'reason to record in the history').argParser(parseReason);
+
+export const auditOptions = (): Option[] => [byOption(), reasonOption()];
 
 /** Returns the name of the user who runs the command, including one who runs it through `sudo`. */
 export const findUserName = (): string => {
@@ -140,10 +152,15 @@ export const readDistrictState = async <R>(
   );
   if (stateOf === undefined) return { result, finish };
   const note = `This is the state of ${stateOf}, which has no leader, so it may be old.`;
-  if (options.json) warn(note);
+  const isData = options.json || options.csv;
+  if (isData) warn(note);
   return {
     result,
     finish: (exitCode, document, text) =>
-      finish(exitCode, { ...document, mayBeOld: true, stateOf }, `${note}\n${text}`),
+      finish(
+        exitCode,
+        { ...document, mayBeOld: true, stateOf },
+        isData ? text : `${note}\n${text}`,
+      ),
   };
 };

@@ -23,6 +23,8 @@ import { readInvocation } from './invocation.ts';
 
 export interface OutputOptions {
   readonly json?: true;
+  /** The text of the result is the content of a file. */
+  readonly csv?: true;
 }
 
 export interface CommandTexts<R> {
@@ -42,8 +44,8 @@ export interface CommandTexts<R> {
 
 export interface Completion<R> {
   readonly result: R;
-  /** Prints `document` with the obstacles as JSON, or else `text`, and then exits the process. */
-  finish(exitCode: number, document: object, text?: string): never;
+  /** Prints `document` with the obstacles as JSON, or else `text`, and then exits the process. Call it last. */
+  finish(exitCode: number, document: object, text?: string): void;
 }
 
 export const warn = (message: string): void => printError(`greenwave: ${message}`);
@@ -98,13 +100,16 @@ export const runOperatorCommand = async <L extends Link, R>(
   const finish: Completion<R>['finish'] = (exitCode, document, text) => {
     const found = obstacles.length > 0 && { obstacles: obstacles.map(withAdvice) };
     if (options.json) process.stdout.write(`${JSON.stringify({ ...document, ...found })}\n`);
+    else if (options.csv) process.stdout.write(text ?? '');
     else print(text);
     const remains = isPending ? inForce?.(result) : undefined;
     if (isPending && stop.signal.aborted) print('Interrupted: only the wait has ended.');
     print(remains);
     if (remains !== undefined && undo.length > 0) print(formatUndo(undo));
     // The timers of a transport would keep the process alive.
-    return process.exit(exitCode);
+    if (process.stdout.writableLength === 0) process.exit(exitCode);
+    // A pipe takes only 64 KiB at once, and an exit would discard the rest.
+    process.stdout.write('', () => process.exit(exitCode));
   };
   return { result, finish };
 };

@@ -1,7 +1,6 @@
 /** Formats the result of retiming a Synchro file, for the terminal and as CSV. */
 import { formatTable } from '../../runtime/io/fitted-table.ts';
 import { describeOutcome } from '../../studies/retime-synchro/output/finding.ts';
-import type { SheetCell } from '../../studies/retime-synchro/output/sheets.ts';
 import {
   formatCycle,
   formatPair,
@@ -18,7 +17,6 @@ import {
 } from '../../studies/retime-synchro/output/traffic-text.ts';
 import { groupWarnings } from '../../studies/retime-synchro/output/warnings.ts';
 import type { Verification } from '../../studies/scenario/verification.ts';
-import { formatSheetCsv } from './row-text.ts';
 
 const ROWS_MAX = 30;
 const ITEMS_MAX = 5;
@@ -72,10 +70,4 @@ export const formatUtdfRetiming = (
     `Method: ${summary.method}. The report lists what it does not model.`,
     `Wrote ${files.join(', ')}`,
   ].join('\n');
-};
-
-/** Without a byte order mark, Excel reads a name such as Peña in the local code page. */
-export const formatSheet = (rows: readonly (readonly SheetCell[])[]): string => {
-  const text = formatSheetCsv(rows);
-  return /\P{ASCII}/u.test(text) ? `\ufeff${text}` : text;
 };

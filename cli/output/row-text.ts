@@ -1,6 +1,7 @@
 /** Formats the result rows of `greenwave measures` as CSV, JSON or human-readable tables. */
 
 import { type CsvCell, formatCsv, formatCsvLine } from '../../formats/csv/csv-text.ts';
+import type { SheetCell } from '../../protocol/district/phase-settings.ts';
 import { formatTable } from '../../runtime/io/fitted-table.ts';
 import type { MeasureInfo, Row, Value } from '../../studies/measures/measure.ts';
 
@@ -34,6 +35,12 @@ const toCsvCell = (value: Value | undefined): CsvCell => {
 
 export const formatSheetCsv = (rows: readonly (readonly (Value | undefined)[])[]): string =>
   formatCsv(rows.map((cells) => cells.map(toCsvCell)));
+
+/** Without a byte order mark, Excel reads a name such as Peña in the local code page. */
+export const formatSheet = (rows: readonly (readonly SheetCell[])[]): string => {
+  const text = formatSheetCsv(rows);
+  return /\P{ASCII}/u.test(text) ? `\ufeff${text}` : text;
+};
 
 export const formatCsvHeader = ({ columns }: MeasureInfo): string => formatCsvLine(columns);
 

@@ -6,7 +6,7 @@
  * once. The lifetime starts when the nonce is issued and is measured on the gateway's monotonic
  * clock, so wall-clock time matters only for a person's key that expires.
  */
-import { type Audit, MAIN_KEY_NAME, readAudit } from '../../protocol/cluster/audit.ts';
+import { type Audit, MAIN_KEY_NAME, readAudit, readReason } from '../../protocol/cluster/audit.ts';
 import { certifiedKeyOf, findKeyProblem, type Holder } from '../../protocol/cluster/key-records.ts';
 import { nameSchema } from '../../protocol/cluster/log-commands.ts';
 import {
@@ -194,8 +194,8 @@ export class OrderAuthoriser {
   }
 
   /**
-   * Returns the audit data of an authorised command. Only the user's name is taken from the client,
-   * so that a client cannot claim another key.
+   * Returns the audit data of an authorised command. Only the user's name and the reason are taken
+   * from the client, so that a client cannot claim another key.
    */
   identifyAuthor(order: SignedOrder): Audit {
     const { keys } = this.#options;
@@ -204,7 +204,12 @@ export class OrderAuthoriser {
     const { user } = readAudit(command.kind === 'alarm.acknowledge' ? { user: stated } : stated);
     const verified = keys?.hasOperators && keys.verifySigner(buildSignedText(order), proof, grant);
     const signer = verified && (grant === undefined ? MAIN_KEY_NAME : verified.keyName);
-    return { ...(user !== undefined && { user }), via: 'nats', ...(signer && { signer }) };
+    return {
+      ...(user !== undefined && { user }),
+      ...readReason(stated),
+      via: 'nats',
+      ...(signer && { signer }),
+    };
   }
 }
 

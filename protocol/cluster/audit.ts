@@ -7,6 +7,8 @@ import { type Static, Type } from '../schema.ts';
 
 /** Maximum length of a name in audit data. Longer names are truncated. */
 export const AUDIT_CHARS_MAX = 64;
+/** Maximum length of the reason for a command. */
+export const AUDIT_REASON_CHARS_MAX = 200;
 /** Number of commands that the replicated state keeps in its history. */
 export const HISTORY_MAX = 500;
 /** The name under which the unrestricted operator key appears in audit data. */
@@ -21,6 +23,8 @@ export interface Audit {
   readonly via?: string;
   /** Name of the key with which the gateway's client signed, as verified by the gateway. */
   readonly signer?: string;
+  /** Why the command was given, as stated by the client. Only {@link readReason} returns it. */
+  readonly reason?: string;
   /** The majority time at which the leader received the command, in Unix milliseconds. */
   readonly atMs?: number;
 }
@@ -28,7 +32,7 @@ export interface Audit {
 export const auditSchema = Type.Unsafe<Audit>(
   Type.Unknown({
     description:
-      'Who gave the command: an object with the optional names `key`, `user`, `via` and `signer`, and the time `atMs`. The receiving node sets `key` and `atMs`. Any other value is ignored.',
+      'Who gave the command: an object with the optional names `key`, `user`, `via` and `signer`, a `reason`, and the time `atMs`. The receiving node sets `key` and `atMs`. Any other value is ignored.',
   }),
 );
 
@@ -70,6 +74,16 @@ export const readAudit = (value: unknown): Audit => {
   const { atMs } = fields;
   const isTime = typeof atMs === 'number' && atMs >= 0 && atMs < DATE_MS_MAX;
   return { ...Object.fromEntries(names), ...(isTime && { atMs }) };
+};
+
+/**
+ * Extracts the reason from audit data. It is no part of {@link readAudit}, whose result the reducer
+ * stores as the previous release does.
+ */
+export const readReason = (value: unknown): Pick<Audit, 'reason'> => {
+  const { reason }: Record<string, unknown> = typeof value === 'object' ? { ...value } : {};
+  if (typeof reason !== 'string' || reason === '') return {};
+  return { reason: removeControlCharacters(reason.slice(0, AUDIT_REASON_CHARS_MAX)) };
 };
 
 /** Formats the author of a command, such as `ann (key night-shift)`. */

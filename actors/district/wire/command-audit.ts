@@ -2,7 +2,7 @@
  * Completes the audit data of a received command. The sender states the user and the gateway, but
  * the key and the time come from the receiving node, so that a sender cannot forge them.
  */
-import { MAIN_KEY_NAME, readAudit } from '../../../protocol/cluster/audit.ts';
+import { MAIN_KEY_NAME, readAudit, readReason } from '../../../protocol/cluster/audit.ts';
 import type { Authorship } from '../../../protocol/cluster/message-authentication.ts';
 import type { Command } from '../../../protocol/district/log/log-commands.ts';
 import { readSignature } from './command-signature.ts';
@@ -21,5 +21,8 @@ export const stampCommand = (command: Command, { author, atMs }: Receipt): Comma
   if (!('by' in command)) return command;
   const { key: _, ...stated } = readAudit(command.by);
   const key = author?.by === 'operator' && { key: author.keyName ?? MAIN_KEY_NAME };
-  return { ...command, by: { ...stated, ...readSignature(command.by), ...key, atMs } };
+  return {
+    ...command,
+    by: { ...stated, ...readReason(command.by), ...readSignature(command.by), ...key, atMs },
+  };
 };

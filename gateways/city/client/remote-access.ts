@@ -9,6 +9,7 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as wait } from 'node:timers/promises';
 import { applyEventToState } from '../../../machines/district/replicated-state/apply-command.ts';
+import { readReason } from '../../../protocol/cluster/audit.ts';
 import { requestIdOf } from '../../../protocol/cluster/log-commands.ts';
 import type { OperatorLimits } from '../../../protocol/cluster/operator-limits.ts';
 import type { Emitted, InboundMessage } from '../../../protocol/district/events/event.ts';
@@ -174,7 +175,11 @@ class RemoteAccess implements DistrictClient {
     const sinceMs = performance.now();
     const { user } = this.#options;
     const requestId = requestIdOf(command) ?? randomUUID();
-    const by = { ...(user !== undefined && { user }), ...('by' in command && command.by) };
+    const by = {
+      ...(user !== undefined && { user }),
+      ...readReason(this.#options),
+      ...('by' in command && command.by),
+    };
     const identified = { ...command, requestId, by };
     let listener: EventCallback = () => {};
     // The entry proves the commit even if the response to the command is lost.

@@ -78,6 +78,8 @@ export interface ClientOptions extends KeyOptions {
   readonly needsHistory?: boolean;
   /** The user who is recorded as the author of commands that have no audit data of their own. */
   readonly user?: string;
+  /** Why the commands are given, for the history. */
+  readonly reason?: string;
   /** Receives every event that the client observes, from the start of the connection. */
   readonly onEvent?: (event: Emitted & { at: number }) => void;
 }

@@ -15,6 +15,7 @@ import { termAt } from '../../../machines/cluster/consensus/log.ts';
 import { tentativeState } from '../../../machines/cluster/consensus/replica-state.ts';
 import { applyEventToState } from '../../../machines/district/replicated-state/apply-command.ts';
 import { districtStateMachine, type Replica } from '../../../machines/district/state-machine.ts';
+import { readReason } from '../../../protocol/cluster/audit.ts';
 import { findAcknowledgeViolation } from '../../../protocol/cluster/operator-limits.ts';
 import type { Contract } from '../../../protocol/cluster/timing.ts';
 import { decode } from '../../../protocol/district/events/codec.ts';
@@ -275,9 +276,10 @@ class JoinedObserver implements Observer {
     this.assertAllowed(command);
     const startMs = performance.now();
     const { user } = this.#options;
-    const audit = user !== undefined && { by: { user } };
+    const stated = 'by' in command ? command.by : user !== undefined && { user };
+    const audit = stated && { by: { ...stated, ...readReason(this.#options) } };
     const submitted = new Promise<CommandOutcome>((resolve) =>
-      this.node.submit({ ...audit, ...command }, resolve),
+      this.node.submit({ ...command, ...audit }, resolve),
     );
     const result = await this.#failure.race(submitted).catch((error): CommandOutcome => {
       if (!(error instanceof OperatorError)) throw error;

@@ -4,6 +4,7 @@
 
 import { type Plan, TIME_OF_DAY_PATTERN } from '../../../protocol/district/plan.ts';
 import type { Switch, Timetable } from '../../../protocol/district/plan-timetable.ts';
+import { resolveSchedule, type ScheduleSource } from '../../../protocol/district/schedule.ts';
 import { OperatorError } from '../../files/operator-error.ts';
 
 const DAYS = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'];
@@ -90,3 +91,26 @@ export const formatTimetableRows = ({ week, tables }: Timetable): [string, strin
       plan,
     ]);
   });
+
+export interface ScheduleRow {
+  readonly days: string;
+  /** The start, such as `07:00`, or a plan's `hours`, such as `07:00 to 09:00`. */
+  readonly time: string;
+  readonly plan: string;
+}
+
+/** Lists the rows of a timetable, and the `hours` of plans that apply beside it. */
+export const listScheduleRows = ({ plans, timetable }: ScheduleSource): ScheduleRow[] => [
+  ...(timetable ? formatTimetableRows(timetable) : []).map(([days, time, plan]) => ({
+    days,
+    time,
+    plan,
+  })),
+  // Without its periods, a timetable leaves only the `hours` that still apply.
+  ...resolveSchedule({ plans }, timetable && { ...timetable, tables: [] }).flatMap(
+    ({ id, hours }) =>
+      hours
+        ? { days: hours.days?.join(',') ?? 'daily', time: `${hours.from} to ${hours.to}`, plan: id }
+        : [],
+  ),
+];

@@ -2,9 +2,10 @@
  * The rows of `analysis.csv`: the lane groups of all signals, then their approaches, the
  * intersections and the movements. Only lane groups have a flow, so that column adds up.
  */
+
+import type { SheetCell } from '../../../protocol/district/phase-settings.ts';
 import { sumVolumes } from '../analysis/lane-groups.ts';
 import type { BeforeAndAfter } from '../retime-utdf.ts';
-import type { SheetCell } from './sheets.ts';
 import { labelSignal, lengthUnitOf, type SignalSummary, type UtdfSummary } from './summary.ts';
 
 type LaneGroupSummary = SignalSummary['laneGroups'][number];

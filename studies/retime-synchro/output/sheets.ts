@@ -1,18 +1,17 @@
 /** The rows of the controller sheet, for its CSV file and for the report. */
+import {
+  ACTUATION_ROWS,
+  type PhaseRows,
+  SAFETY_ROWS,
+  type SheetCell,
+  tabulatePhases,
+} from '../../../protocol/district/phase-settings.ts';
 import type { PhaseSummary } from './phase-summary.ts';
 import { labelSignal, type SignalSummary, type UtdfSummary } from './summary.ts';
 import { joinPhases } from './warnings.ts';
 
-export type SheetCell = string | number | undefined;
 export type PhaseRow = keyof typeof PHASE_ROWS;
 
-const RECALL_LABELS = {
-  none: 'None',
-  minimum: 'Min',
-  pedestrian: 'Ped',
-  maximum: 'Max',
-  'rest-in-walk': 'Rest in walk',
-};
 const FORCE_OFF_LABELS = { coordinated: 'Coord.', fixed: 'Fixed', floating: 'Float' };
 
 export const PHASE_ROWS = {
@@ -22,11 +21,7 @@ export const PHASE_ROWS = {
   'Split before (s)': ({ splitS }) => splitS.before,
   'Split after (s)': ({ splitS }) => splitS.after,
   'Minimum split (s)': ({ minimumSplitS }) => minimumSplitS,
-  'Minimum green (s)': ({ minGreenS }) => minGreenS,
-  'Yellow (s)': ({ yellowS }) => yellowS,
-  'All-red (s)': ({ allRedS }) => allRedS,
-  'Walk (s)': ({ walkS }) => walkS,
-  'Pedestrian clearance (s)': ({ pedestrianClearanceS }) => pedestrianClearanceS,
+  ...SAFETY_ROWS,
   'Average green before (s)': ({ averageGreenS }) => averageGreenS.before.toFixed(1),
   'Average green after (s)': ({ averageGreenS }) => averageGreenS.after.toFixed(1),
   'Maximum green (s)': ({ maxGreenS }) => maxGreenS,
@@ -34,14 +29,9 @@ export const PHASE_ROWS = {
   'Force-off, local (s)': ({ forceOff }) => forceOff?.localS,
   'Force-off, system (s)': ({ forceOff }) => forceOff?.systemS,
   'Force-off mode': ({ forceOff }) => forceOff?.mode && FORCE_OFF_LABELS[forceOff.mode],
-  'Passage time (s)': ({ passageS }) => passageS,
-  Recall: ({ recall }) => recall && RECALL_LABELS[recall],
+  ...ACTUATION_ROWS,
   'Dual entry': ({ recall, hasDualEntry }) => recall && (hasDualEntry ? 'Yes' : 'No'),
-} satisfies Record<string, (phase: PhaseSummary) => SheetCell>;
-
-/** Returns a table with one column for each phase. The first row has the phase numbers. */
-const tabulatePhases = ({ phases }: SignalSummary): SheetCell[][] =>
-  Object.entries(PHASE_ROWS).map(([name, read]) => [name, ...phases.map<SheetCell>(read)]);
+} satisfies PhaseRows<PhaseSummary>;
 
 /** A phase that starts early would otherwise max out before its force-off, like a floating one. */
 export const describeInhibitedMaximums = ({ phases }: SignalSummary): string[] =>
@@ -81,7 +71,7 @@ export const buildControllerSheet = (
     ['Cycle (s)', signal.cycleS.before, signal.cycleS.after],
     ['Offset (s)', signal.offsetS.before, signal.offsetS.after],
     ['Offset reference', signal.offsetReference],
-    ...tabulatePhases(signal),
+    ...tabulatePhases(PHASE_ROWS, signal.phases),
     ...describeInhibitedMaximums(signal).map((text) => ['Note', text]),
     ...signal.unmetLimits.map(({ message }) => ['Check', `a limit is not met: ${message}`]),
     ...joinPhases(signal.flags).map((text) => ['Check', text]),

@@ -1,6 +1,6 @@
 /** What the sheet and the report tell an engineer, above all about a file that was edited by hand. */
 import { expect, test } from 'vitest';
-import { formatSheet } from '../../../cli/output/retime-utdf-text.ts';
+import { formatSheet } from '../../../cli/output/row-text.ts';
 import { importUtdf } from '../../../formats/synchro/import/import-utdf.ts';
 import { describeOutcome } from '../../../studies/retime-synchro/output/finding.ts';
 import { buildStreetDiagrams } from '../../../studies/retime-synchro/output/planned-diagrams.ts';

@@ -1,6 +1,6 @@
 /** Retiming a Synchro file: what may change, what must not, and what is written. */
 import { describe, expect, test } from 'vitest';
-import { formatSheet } from '../../../cli/output/retime-utdf-text.ts';
+import { formatSheet } from '../../../cli/output/row-text.ts';
 import { importUtdf } from '../../../formats/synchro/import/import-utdf.ts';
 import { readControllers } from '../../../formats/synchro/utdf/controller-reader.ts';
 import { readTables } from '../../../formats/synchro/utdf/tables.ts';
