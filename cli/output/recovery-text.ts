@@ -1,5 +1,12 @@
 /** Formats the result of `greenwave recover`. */
 import type { RecoveryResult } from '../../runtime/district/store/recovery.ts';
+import type { ActorRecovery } from '../../runtime/replicated-actor/recovery.ts';
+
+export const formatActorRecovery = ({ member, revision, recovered }: ActorRecovery): string =>
+  recovered
+    ? `Created cluster ${recovered.cluster} from revision ${revision}, with ${member} as its only voter. ` +
+      `Start ${member} with this directory, and the other members with empty ones.`
+    : 'Nothing was changed. Use --yes to create a new cluster from this store.';
 
 export const formatRecoveryResult = (
   node: string,

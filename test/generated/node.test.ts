@@ -63,7 +63,7 @@ given('a node', `
     spawns 2.node.running from storage
     spawns 3.node.running from lamps with 1680 characters, digest 5b87daf11efc9940
     spawns 4.node.running from contract with 948 characters, digest 05856bfc20eae8c6
-    spawns 5.node.running from membership with 1436 characters, digest ffecc549d99cfad2
+    spawns 5.node.running from membership with 1445 characters, digest 6983160348d3a043
     spawns 6.node.running from genesis with 538 characters, digest d2b70e0f4db94bfa
     spawns 7.node.running from merge with 658 characters, digest 37778bed7243fb65
     spawns 8.node.running from detector with 467 characters, digest 89d5de77c9a08f22
@@ -71,7 +71,7 @@ given('a node', `
     spawns 10.node.running from replica with 560 characters, digest 48ddf70ab957f015
     spawns 11.node.running from progress with 467 characters, digest 89d5de77c9a08f22
     spawns 12.node.running from lease with 467 characters, digest 89d5de77c9a08f22
-    spawns 13.node.running from enrolment with 1262 characters, digest 38957e9a9eadbdff
+    spawns 13.node.running from enrolment with 1271 characters, digest 70f0b0049219b86a
     spawns 14.node.running from electorate with 467 characters, digest 89d5de77c9a08f22
     spawns 15.node.running from timekeeper with 483 characters, digest 1018ba5b2150e727
     spawns 16.node.running from timebase with 534 characters, digest e290207d226cb00f
