@@ -38,6 +38,7 @@ import { timebaseMachine } from './district/time-base/timebase.ts';
 import { clusterChildren, enrolmentInput, replicaInput } from './member.ts';
 import { coordinationMachine } from './signals/coordination/coordination.ts';
 import { scheduleWatcher } from './signals/coordination/schedule-watcher.ts';
+import { seedingMachine } from './signals/coordination/seeding.ts';
 import { recoverStoredPlan } from './signals/coordination/stored-plan.ts';
 import { timetableMachine } from './signals/coordination/timetable.ts';
 import { fallbackMachine } from './signals/fallback/fallback.ts';
@@ -96,7 +97,7 @@ const earlier = {
   replica: child(replicaMachine, (node) => ({
     ...replicaInput(node),
     stored: node.stored.log,
-    planIds: node.filedPlans.map(({ id }) => id),
+    planIds: node.planFile.plans?.map(({ id }) => id) ?? [],
     ...(node.omitsHistory && { omitsHistory: true }),
   })),
   progress: clusterChildren.progress,
@@ -126,15 +127,14 @@ const nodeChildren = {
   ...earlier,
   coordination: child(coordinationMachine, (node) => ({
     ...baseInput(node),
-    filed: node.filedPlans,
-    filedIntersections: node.filedIntersections,
+    file: node.planFile,
   })),
   timetable: child(timetableMachine, (node) => ({
     ...storedStateInput(node),
     ...intersectionInput(node),
-    filed: node.filedPlans,
-    filedIntersections: node.filedIntersections,
+    file: node.planFile,
   })),
+  seeding: child(seedingMachine, ({ id, planFile }) => ({ id, file: planFile })),
   orders: child(ordersMachine, (node) => ({
     id: node.id,
     countdowns: node.stored.orders ?? {},

@@ -30,7 +30,7 @@ import { extractStreets, formatIntersection } from '../../visualizer/model/distr
 import { formatLogTime } from './journal-text.ts';
 import { formatCalls, formatObstacles } from './obstacle-text.ts';
 import { formatOrdersTable } from './orders-table.ts';
-import { formatSchedules } from './schedule-text.ts';
+import { formatPlanSets, formatSchedules } from './schedule-text.ts';
 import { formatTimeBases } from './time-base-text.ts';
 import { formatTimesToGreen } from './times-to-green.ts';
 
@@ -57,6 +57,7 @@ const formatAllSections = (status: DistrictStatus, district: District): string[]
   ...formatStatusFields(status.nodes, { isBrief: false }),
   ...formatModes(status.nodes),
   ...formatSchedules(status.groups),
+  ...formatPlanSets(status.groups, district.timeZone),
   ...formatExclusions(status.groups),
   ...formatForecasts(status.forecasts, district),
   ...formatOrders(status.orders, district),
@@ -83,6 +84,7 @@ const formatUnusualSections = (status: DistrictStatus, district: District): stri
     ...formatSchedules(
       status.groups.filter(({ schedule }) => schedule?.due && schedule.due !== schedule.running),
     ),
+    ...formatPlanSets(status.groups, district.timeZone),
     ...formatOrders(orders, district),
     ...formatCalls(calls),
     ...formatObstacles(obstacles.filter((one) => one.intersection && !isListed(one))),

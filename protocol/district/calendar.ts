@@ -49,6 +49,21 @@ const specificityOn = ({ days }: Hours, names: readonly string[]): number | unde
   return found.length === 0 ? undefined : Math.max(...found);
 };
 
+const markHoliday = (names: string[], holidays: readonly string[]): string[] =>
+  names.some((name) => holidays.includes(name))
+    ? names.map((name) => (WEEKDAYS.includes(name) ? HOLIDAY : name))
+    : names;
+
+/** Replaces the day of the week by `holiday` wherever the date is one of `holidays`. */
+export const withHolidays = (days: Days, holidays: readonly string[] = []): Days => {
+  const mark = ({ today, yesterday }: Days) => ({
+    today: markHoliday(today, holidays),
+    yesterday: markHoliday(yesterday, holidays),
+  });
+  const { skipped } = days;
+  return { ...mark(days), ...(skipped && { skipped: { ...skipped, ...mark(skipped) } }) };
+};
+
 /** Converts a time of day, such as `07:30`, to minutes after midnight. */
 export const parseMinuteOfDay = (time: string): number => {
   const [hours = 0, minutes = 0] = time.split(':').map(Number);

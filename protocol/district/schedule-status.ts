@@ -13,6 +13,13 @@ export const scheduleStatusSchema = Type.Object({
 });
 export type ScheduleStatus = Static<typeof scheduleStatusSchema>;
 
+export const planSetStatusSchema = Type.Object({
+  otherFiles: Type.Optional(Type.Array(name)),
+  byHand: Type.Optional(Type.Object({ plan: name, untilMs: Type.Optional(Type.Number()) })),
+});
+/** The nodes whose district files have other plans, and an operator's plan that suspends the schedule. */
+export type PlanSetStatus = Static<typeof planSetStatusSchema>;
+
 /** Lists the intersections whose control mode takes precedence over a plan. */
 export const listUncoordinated = (
   intersections: readonly Intersection[],

@@ -6,6 +6,7 @@
 import type { Replica } from '../../machines/district/state-machine.ts';
 import type { Voter } from '../../protocol/cluster/log-commands.ts';
 import type { Log } from '../../protocol/cluster/stored-log.ts';
+import type { Plan } from '../../protocol/district/plan.ts';
 
 /** The part of a running node's state that the invariant checker reads. */
 export interface ObservedNode {
@@ -16,6 +17,8 @@ export interface ObservedNode {
   replica(): Replica | undefined;
   /** Returns the leader in the context of the election machine. */
   leader(): string | null;
+  /** Returns the plan that the node follows, unless it replays its log or has selected one itself. */
+  followedPlan?(): { readonly intersection: string; readonly plan: Plan | null } | undefined;
   now(): number;
 }
 

@@ -36,6 +36,7 @@ import { MaintenanceChecker, maintenanceInvariants } from './maintenance-invaria
 import { OrderChecker, orderInvariants } from './order-invariants.ts';
 import { RightOfWayChecker, rightOfWayInvariants } from './right-of-way-invariants.ts';
 import { ruleInvariants } from './rule-invariants.ts';
+import { TimingChecker, timingInvariants } from './timing-invariants.ts';
 
 /** Maps the name of each invariant to its description. The names are stable identifiers. */
 export const invariants = {
@@ -58,6 +59,7 @@ export const invariants = {
   ...maintenanceInvariants,
   ...ruleInvariants,
   ...callInvariants,
+  ...timingInvariants,
   'lamps are safe':
     'conflicting signal groups are never lit together, and all minimum times and stated waiting limits are observed',
   'lamp commands are obeyed':
@@ -98,6 +100,7 @@ export class Invariants {
   /** The stores that were restored from an image. Raft promises nothing about their own nodes. */
   readonly restoredStores = new Set<string>();
   readonly #now: () => number;
+  readonly #timing = new TimingChecker((...violation) => this.violate(...violation));
   readonly #safetyChecker: ReturnType<typeof createSafetyChecker>;
   readonly #waitChecker: WaitingLimitChecker;
   readonly #clusterOf = new Map<string, ClusterRecord>();
@@ -130,6 +133,7 @@ export class Invariants {
   started({ id }: Pick<ObservedNode, 'id'>): void {
     this.streets.started(id);
     this.calls.onStart(id);
+    this.#timing.onStart(id);
     this.#clusterOf.delete(id);
     this.#logs.delete(id);
     this.#reportedLeaders.delete(id);
@@ -144,6 +148,7 @@ export class Invariants {
     const cluster = this.#clusterOf.get(node.id);
     this.orders.heard(node, event, cluster?.name);
     this.calls.onEvent(node.id, event);
+    this.#timing.onEvent(node, event);
     this.maintenance.onEvent(node, cluster?.name ?? '', event);
     if (!cluster || this.restoredStores.has(node.store)) return;
     this.streets.heard(node, cluster.name, event);

@@ -409,7 +409,16 @@ export class SimulatedNode {
       now: this.clock.now,
       replica: () => this.getSnapshot('replica')?.context,
       leader: () => this.getSnapshot('election')?.context.leader ?? null,
+      followedPlan: () => this.#readFollowedPlan(),
     };
+  }
+
+  #readFollowedPlan(): ReturnType<NonNullable<ObservedNode['followedPlan']>> {
+    const { intersection, plan = null, storedEnd } = this.getSnapshot('phases')?.context ?? {};
+    const isReplaying =
+      (this.getSnapshot('replica')?.context.commit ?? 0) < (storedEnd?.index ?? 0);
+    if (!intersection || isReplaying || this.getSnapshot('timetable')?.context.choice) return;
+    return { intersection: intersection.id, plan };
   }
 }
 

@@ -101,7 +101,7 @@ test('the correct plan is active throughout a year', () => {
   const runner = new MachineRunner(coordinationMachine, {
     id: 'n1',
     timing: lan(),
-    filed: configured,
+    file: { plans: configured, holidays: HOLIDAYS },
   });
   const localTime = createLocalTimeConverter('Europe/Berlin');
   let nowMs = Date.parse('2025-12-31T23:00:00Z');
@@ -119,7 +119,7 @@ test('the correct plan is active throughout a year', () => {
   };
   const sendLocalTime = () => {
     const { minute, date } = localTime(nowMs);
-    commitRequests(runner.send({ type: 'clock.told', minute, ...getDayNames(date, HOLIDAYS) }));
+    commitRequests(runner.send({ type: 'clock.told', minute, ...getDayNames(date) }));
   };
   runner.send({ type: 'replica.restored', index, term: 1, state });
   commitRequests(runner.send({ type: 'election.elected', leader: 'n1', term: 2 }));

@@ -69,31 +69,33 @@ const starts = {
       retryMs: 600, repairMs: 200, leaseMs: 1000, clockDriftPpmMax: 1000, clockBoundMsMax: 200,
       rightHorizonMs: 45000, sequenceLeadMs: 1000, timeSyncMs: 2000, startUpRedMs: 2000,
     },
-    filed: [
-      {
-        id: 'plan', cycleS: 45,
-        intersections: [
-          {
-            id: 'x', offsetS: 0,
-            splits: [
-              { stage: 'P', splitS: 15 }, { stage: 'Q', splitS: 15 }, { stage: 'R', splitS: 15 },
-            ],
-          },
-        ],
-      },
-      {
-        id: 'morning', cycleS: 60,
-        intersections: [
-          {
-            id: 'x', offsetS: 0,
-            splits: [
-              { stage: 'P', splitS: 20 }, { stage: 'Q', splitS: 20 }, { stage: 'R', splitS: 20 },
-            ],
-          },
-        ],
-        hours: { from: '07:00', to: '09:30' },
-      },
-    ],
+    file: {
+      plans: [
+        {
+          id: 'plan', cycleS: 45,
+          intersections: [
+            {
+              id: 'x', offsetS: 0,
+              splits: [
+                { stage: 'P', splitS: 15 }, { stage: 'Q', splitS: 15 }, { stage: 'R', splitS: 15 },
+              ],
+            },
+          ],
+        },
+        {
+          id: 'morning', cycleS: 60,
+          intersections: [
+            {
+              id: 'x', offsetS: 0,
+              splits: [
+                { stage: 'P', splitS: 20 }, { stage: 'Q', splitS: 20 }, { stage: 'R', splitS: 20 },
+              ],
+            },
+          ],
+          hours: { from: '07:00', to: '09:30' },
+        },
+      ],
+    },
   },
 };
 
@@ -106,6 +108,7 @@ const usual = {
     type: 'arrivals.tell', from: 'b', group: 'g', incarnation: 1, bytes: 100, intersection: 'x',
     flows: [{ group: 'p', perHour: 900, used: 0.3 }],
   },
+  'clock.due': { type: 'clock.due', id: 'coordination:expiry', atMs: 0 },
   'clock.told': {
     type: 'clock.told', minute: 480, today: ['x'], yesterday: ['x'],
     skipped: { minute: 480, fromMinute: 1, toMinute: 1, today: ['x'], yesterday: ['x'] }, wallMs: 0,
@@ -124,7 +127,13 @@ const usual = {
   },
   'election.elected': { type: 'election.elected', leader: 'b', term: 0 },
   'election.lost': { type: 'election.lost', term: 0, reason: 'a reason' },
-  'enrolment.replanned': { type: 'enrolment.replanned', plans: [plans], intersections: ['x'] },
+  'enrolment.replanned': {
+    type: 'enrolment.replanned', plans: [plans],
+    timetable: {
+      week: [1, 1, 1, 1, 1, 1, 1], tables: [{ number: 1, switches: [{ minute: 1, plan: 'x' }] }],
+    },
+    holidays: ['x'], intersections: ['x'],
+  },
   'replica.answered': {
     type: 'replica.answered', owner: 'coordination', ticket: 1, index: 1, problems: [],
     transient: true,
@@ -171,9 +180,22 @@ const events = {
   'election.elected, leader a': { ...usual['election.elected'], leader: 'a' },
   'election.elected, term 1': { ...usual['election.elected'], term: 1 },
   'election.elected, term 2': { ...usual['election.elected'], term: 2 },
+  'enrolment.replanned, holidays none': { ...usual['enrolment.replanned'], holidays: [] },
   'enrolment.replanned, intersections none': { ...usual['enrolment.replanned'], intersections: [] },
-  'enrolment.replanned, no intersections': { type: 'enrolment.replanned', plans: [plans] },
+  'enrolment.replanned, no intersections': {
+    type: 'enrolment.replanned', plans: [plans],
+    timetable: {
+      week: [1, 1, 1, 1, 1, 1, 1], tables: [{ number: 1, switches: [{ minute: 1, plan: 'x' }] }],
+    },
+    holidays: ['x'],
+  },
+  'enrolment.replanned, no timetable': {
+    type: 'enrolment.replanned', plans: [plans], holidays: ['x'], intersections: ['x'],
+  },
   'enrolment.replanned, plans none': { ...usual['enrolment.replanned'], plans: [] },
+  'enrolment.replanned, timetable 1 1 1 1 1 1 1 none': {
+    ...usual['enrolment.replanned'], timetable: { week: [1, 1, 1, 1, 1, 1, 1], tables: [] },
+  },
   'replica.answered, index 0': { ...usual['replica.answered'], index: 0 },
   'replica.answered, owner other': { ...usual['replica.answered'], owner: 'other' },
   'replica.answered, problems no': { ...usual['replica.answered'], problems: ['no'] },
@@ -222,6 +244,10 @@ const events = {
   'replica.committed, command plan.adopt, index 3, term 1 (3)': {
     ...usual['replica.committed'], index: 3, term: 1, command: command3,
   },
+  'replica.committed, command plans.edit, index 3': {
+    ...usual['replica.committed'], index: 3,
+    command: { kind: 'plans.edit', settings: [{ kind: 'cycle', plan: 'old' }] },
+  },
   'replica.committed, command timetable.set, index 3': {
     ...usual['replica.committed'], index: 3, command: { kind: 'timetable.set' },
   },
@@ -237,22 +263,35 @@ const given = (moves: string, table: string) =>
 
 given('a node', `
   starts in following
-    configuredPlans = 324 characters, digest 28b2aa4d8e6cb9f2; state = {voters: [], members: []};
-      term = 0; count = 0; minute = null; reports = []; reviews = 0
+    filed = 324 characters, digest 28b2aa4d8e6cb9f2; configuredPlans = 324 characters, digest
+      28b2aa4d8e6cb9f2; state = {voters: [], members: []}; term = 0; count = 0; minute = null;
+      reports = []; reviews = 0
   contract.changed → stays; timing.retryMs = 500
   timebase.changed → stays; clockOffsetMs = 0
   enrolment.replanned → stays
-    filed = [{id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated: [x],
-      fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}], hours: {from: a, to: x,
-      days: [x]}}]; configuredPlans = [{id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free:
-      true, coordinated: [x], fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}],
-      hours: {from: a, to: x, days: [x]}}]; filedIntersections = [x]
+    file.plans = [{id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated:
+      [x], fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}], hours: {from: a, to:
+      x, days: [x]}}]; file.timetable = {week: [1, 1, 1, 1, 1, 1, 1], tables: [{number: 1, switches:
+      [{minute: 1, plan: x}]}]}; file.holidays = [x]; file.intersections = [x]; filed = 4126
+      characters, digest 5627b33196f0eb10; configuredPlans = [{id: x, cycleS: 6, intersections:
+      [{id: x, coordinated: [x], fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}],
+      free: true}], hours: {from: a, to: x, days: [x]}}]; filedIntersections = [x]; holidays = [x]
+  enrolment.replanned, holidays none → stays
+    file.plans = [{id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated:
+      [x], fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}], hours: {from: a, to:
+      x, days: [x]}}]; file.timetable = {week: [1, 1, 1, 1, 1, 1, 1], tables: [{number: 1, switches:
+      [{minute: 1, plan: x}]}]}; file.holidays = []; file.intersections = [x]; filed = 4126
+      characters, digest 5627b33196f0eb10; configuredPlans = [{id: x, cycleS: 6, intersections:
+      [{id: x, coordinated: [x], fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}],
+      free: true}], hours: {from: a, to: x, days: [x]}}]; filedIntersections = [x]
   enrolment.replanned, no intersections → stays
-    filed = [{id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated: [x],
-      fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}], hours: {from: a, to: x,
-      days: [x]}}]; configuredPlans = [{id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free:
-      true, coordinated: [x], fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}],
-      hours: {from: a, to: x, days: [x]}}]
+    file.plans = [{id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated:
+      [x], fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}], hours: {from: a, to:
+      x, days: [x]}}]; file.timetable = {week: [1, 1, 1, 1, 1, 1, 1], tables: [{number: 1, switches:
+      [{minute: 1, plan: x}]}]}; file.holidays = [x]; filed = 4126 characters, digest
+      5627b33196f0eb10; configuredPlans = [{id: x, cycleS: 6, intersections: [{id: x, coordinated:
+      [x], fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}], free: true}], hours:
+      {from: a, to: x, days: [x]}}]; holidays = [x]
   election.elected → elected; says clock.ask
   election.elected, term 1 → elected; says clock.ask; term = 1
   election.elected, leader a → stays
@@ -273,12 +312,35 @@ given('a node; timebase.changed', `
 given('a node; enrolment.replanned', `
   in following
   enrolment.replanned → stays
-  enrolment.replanned, intersections none → stays; filedIntersections = []
+  enrolment.replanned, plans none → stays; file.plans = []; filed = []; configuredPlans = []
+  enrolment.replanned, timetable 1 1 1 1 1 1 1 none → stays
+    file.timetable.tables = []; filed = [{id: x, cycleS: 6, intersections: [{id: x, coordinated:
+      [x], fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}], free: true}], hours:
+      {from: a, to: x, days: [x]}}]
+  enrolment.replanned, holidays none → stays; file.holidays = []; holidays = null
+  enrolment.replanned, intersections none → stays; file.intersections = []; filedIntersections = []
 `);
 
 given('a node; enrolment.replanned, plans none', `
   in following
   election.elected → elected
+`);
+
+given('a node; enrolment.replanned, timetable 1 1 1 1 1 1 1 none', `
+  in following
+  enrolment.replanned, no timetable → stays; file.timetable = null
+  enrolment.replanned, holidays none → stays
+    file.timetable.tables = [{number: 1, switches: [{minute: 1, plan: x}]}]; file.holidays = [];
+      filed = 4126 characters, digest 5627b33196f0eb10; holidays = null
+  enrolment.replanned, intersections none → stays
+    file.timetable.tables = [{number: 1, switches: [{minute: 1, plan: x}]}]; file.intersections =
+      []; filed = 4126 characters, digest 5627b33196f0eb10; filedIntersections = []
+`);
+
+given('a node; enrolment.replanned, holidays none', `
+  in following
+  enrolment.replanned, intersections none → stays
+    file.holidays = [x]; file.intersections = []; filedIntersections = []; holidays = [x]
 `);
 
 given('a node; election.elected', `
@@ -298,6 +360,8 @@ given('a node; election.elected', `
   replica.committed, command plan.adopt, index 3 → stays
   replica.committed, command plan.adopt, index 3 (2) → stays
   replica.committed, command timetable.set, index 3 → stays
+  replica.committed, command plans.edit, index 3 → stays
+    state.planSet = {settings: [{kind: cycle, plan: old, isEdited: true}], files: []}
 `);
 
 given('a node; replica.restored', `
@@ -346,6 +410,10 @@ given('a node; election.elected; replica.committed', `
   replica.committed, command plan.adopt, index 3 → stays
   replica.committed, command plan.adopt, index 3 (2) → stays; gather of planning in 600 ms
   replica.committed, command timetable.set, index 3 → stays
+  replica.committed, command plans.edit, index 3 → gathering
+    says clock.ask
+    state.planSet = {settings: [{kind: cycle, plan: old, isEdited: true}], files: []}
+    gather of gathering in 600 ms; no gather of planning
   wait → gathering; gather of gathering in 600 ms; no gather of planning
 `);
 
@@ -357,6 +425,13 @@ given('a node; replica.committed, command district.admit b, term 1; election.ele
       {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}}}
     count = 1
     gather of planning in 600 ms
+`);
+
+given('a node; enrolment.replanned, plans none; election.elected; replica.committed', `
+  in planning
+  replica.committed, command plans.edit, index 3 → gathering
+    state.planSet = {settings: [{kind: cycle, plan: old, isEdited: true}], files: []}
+    gather of gathering in 600 ms; no gather of planning
 `);
 
 given('a node; election.elected; clock.told, skipped 720 1 1 x x; replica.committed', `
@@ -381,10 +456,18 @@ given('a node; election.elected; replica.committed; replica.answered, ticket 0',
     review of planned in 60000 ms
   replica.committed, command plan.adopt, index 3 (2) → planning; gather of planning in 600 ms
   replica.committed, command timetable.set, index 3 → stays
+  replica.committed, command plans.edit, index 3 → gathering
+    says clock.ask
+    state.planSet = {settings: [{kind: cycle, plan: old, isEdited: true}], files: []}
+    gather of gathering in 600 ms
 `);
 
 given('a node; election.elected; replica.committed; replica.committed, command district.admit b, index 2', `
   in gathering
+  clock.told → stays
+    minute = 480; days = {today: [x], yesterday: [x], skipped: {minute: 480, fromMinute: 1,
+      toMinute: 1, today: [x], yesterday: [x]}}
+  clock.told, no today → stays; minute = 480
   wait → planning
     says replica.request {owner: coordination, ticket: 1, command: {kind: plan.adopt, plan: {id:
       plan.t0.1, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS: 15},
@@ -393,7 +476,7 @@ given('a node; election.elected; replica.committed; replica.committed, command d
     gather of planning in 600 ms; no gather of gathering
 `);
 
-given('a node; election.elected; replica.committed; wait', `
+given('a node; election.elected; replica.committed; replica.committed, command plans.edit, index 3', `
   in gathering
   wait → planning; gather of planning in 600 ms; no gather of gathering
 `);
@@ -408,6 +491,9 @@ given('a node; replica.committed, command district.admit b, term 1; election.ele
 given('a node; enrolment.replanned, plans none; election.elected; replica.committed; replica.answered, ticket 0', `
   in proposed
   replica.committed, command plan.adopt, index 3 → planned; review of planned in 60000 ms
+  replica.committed, command plans.edit, index 3 → gathering
+    state.planSet = {settings: [{kind: cycle, plan: old, isEdited: true}], files: []}
+    gather of gathering in 600 ms
 `);
 
 given('a node; election.elected; clock.told, skipped 480 2 1 x x; replica.committed; replica.answered, ticket 0', `
@@ -416,22 +502,41 @@ given('a node; election.elected; clock.told, skipped 480 2 1 x x; replica.commit
   clock.told, skipped 480 2 1 x x → stays
 `);
 
+given('a node; election.elected; clock.told, skipped 480 2 1 x x; replica.committed; replica.committed, command district.admit b, index 2', `
+  in gathering
+  clock.told → stays; days.skipped.fromMinute = 1
+  clock.told, skipped 480 2 1 x x → stays
+`);
+
 given('a node; election.elected; replica.committed; replica.answered, ticket 0; replica.committed, command plan.adopt, index 3', `
   in planned
   timebase.changed → stays; says clock.ask; clockOffsetMs = 0
   enrolment.replanned → gathering
-    filed = [{id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated: [x],
-      fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}], hours: {from: a, to: x,
-      days: [x]}}]; configuredPlans = [{id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free:
-      true, coordinated: [x], fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}],
-      hours: {from: a, to: x, days: [x]}}]; filedIntersections = [x]
+    file.plans = [{id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated:
+      [x], fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}], hours: {from: a, to:
+      x, days: [x]}}]; file.timetable = {week: [1, 1, 1, 1, 1, 1, 1], tables: [{number: 1, switches:
+      [{minute: 1, plan: x}]}]}; file.holidays = [x]; file.intersections = [x]; filed = 4126
+      characters, digest 5627b33196f0eb10; configuredPlans = [{id: x, cycleS: 6, intersections:
+      [{id: x, coordinated: [x], fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}],
+      free: true}], hours: {from: a, to: x, days: [x]}}]; filedIntersections = [x]; holidays = [x]
+    gather of gathering in 600 ms; no review of planned
+  enrolment.replanned, holidays none → gathering
+    file.plans = [{id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated:
+      [x], fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}], hours: {from: a, to:
+      x, days: [x]}}]; file.timetable = {week: [1, 1, 1, 1, 1, 1, 1], tables: [{number: 1, switches:
+      [{minute: 1, plan: x}]}]}; file.holidays = []; file.intersections = [x]; filed = 4126
+      characters, digest 5627b33196f0eb10; configuredPlans = [{id: x, cycleS: 6, intersections:
+      [{id: x, coordinated: [x], fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}],
+      free: true}], hours: {from: a, to: x, days: [x]}}]; filedIntersections = [x]
     gather of gathering in 600 ms; no review of planned
   enrolment.replanned, no intersections → gathering
-    filed = [{id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated: [x],
-      fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}], hours: {from: a, to: x,
-      days: [x]}}]; configuredPlans = [{id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free:
-      true, coordinated: [x], fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}],
-      hours: {from: a, to: x, days: [x]}}]
+    file.plans = [{id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated:
+      [x], fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}], hours: {from: a, to:
+      x, days: [x]}}]; file.timetable = {week: [1, 1, 1, 1, 1, 1, 1], tables: [{number: 1, switches:
+      [{minute: 1, plan: x}]}]}; file.holidays = [x]; filed = 4126 characters, digest
+      5627b33196f0eb10; configuredPlans = [{id: x, cycleS: 6, intersections: [{id: x, coordinated:
+      [x], fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}], free: true}], hours:
+      {from: a, to: x, days: [x]}}]; holidays = [x]
     gather of gathering in 600 ms; no review of planned
   clock.told → stays
     minute = 480; days = {today: [x], yesterday: [x], skipped: {minute: 480, fromMinute: 1,
@@ -455,6 +560,7 @@ given('a node; election.elected; replica.committed; replica.answered, ticket 0; 
   clock.told, isUnconfirmed false → stays
     minute = 480; days = {today: [x], yesterday: [x], skipped: {minute: 480, fromMinute: 1,
       toMinute: 1, today: [x], yesterday: [x]}}
+  clock.due → stays; says clock.ask
   arrivals.tell → stays
   arrivals.counted → stays
   replica.committed → stays
@@ -466,6 +572,10 @@ given('a node; election.elected; replica.committed; replica.answered, ticket 0; 
   replica.committed, command plan.adopt, index 3 (2) → planning
     gather of planning in 600 ms; no review of planned
   replica.committed, command timetable.set, index 3 → stays; says clock.ask
+  replica.committed, command plans.edit, index 3 → gathering
+    says clock.ask
+    state.planSet = {settings: [{kind: cycle, plan: old, isEdited: true}], files: []}
+    gather of gathering in 600 ms; no review of planned
   wait → stays; says clock.ask; reviews = 1; review of planned in 60000 ms
 `);
 
@@ -482,16 +592,53 @@ given('a node; timebase.changed; election.elected; replica.committed; replica.an
 given('a node; enrolment.replanned; election.elected; replica.committed; replica.answered, ticket 0; replica.committed, command plan.adopt, index 3', `
   in planned
   enrolment.replanned → gathering; gather of gathering in 600 ms; no review of planned
+  enrolment.replanned, plans none → gathering
+    file.plans = []; filed = []; configuredPlans = []
+    gather of gathering in 600 ms; no review of planned
+  enrolment.replanned, timetable 1 1 1 1 1 1 1 none → gathering
+    file.timetable.tables = []; filed = [{id: x, cycleS: 6, intersections: [{id: x, coordinated:
+      [x], fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}], free: true}], hours:
+      {from: a, to: x, days: [x]}}]
+    gather of gathering in 600 ms; no review of planned
+  enrolment.replanned, holidays none → gathering
+    file.holidays = []; holidays = null
+    gather of gathering in 600 ms; no review of planned
   enrolment.replanned, intersections none → gathering
-    filedIntersections = []
+    file.intersections = []; filedIntersections = []
     gather of gathering in 600 ms; no review of planned
 `);
 
 given('a node; enrolment.replanned, plans none; election.elected; replica.committed; replica.answered, ticket 0; replica.committed, command plan.adopt, index 3', `
   in planned
   timebase.changed → stays; clockOffsetMs = 0
+  clock.due → stays
   replica.committed, command timetable.set, index 3 → stays
+  replica.committed, command plans.edit, index 3 → gathering
+    state.planSet = {settings: [{kind: cycle, plan: old, isEdited: true}], files: []}
+    gather of gathering in 600 ms; no review of planned
   wait → stays; reviews = 1; review of planned in 60000 ms
+`);
+
+given('a node; enrolment.replanned, timetable 1 1 1 1 1 1 1 none; election.elected; replica.committed; replica.answered, ticket 0; replica.committed, command plan.adopt, index 3', `
+  in planned
+  enrolment.replanned, no timetable → gathering
+    file.timetable = null
+    gather of gathering in 600 ms; no review of planned
+  enrolment.replanned, holidays none → gathering
+    file.timetable.tables = [{number: 1, switches: [{minute: 1, plan: x}]}]; file.holidays = [];
+      filed = 4126 characters, digest 5627b33196f0eb10; holidays = null
+    gather of gathering in 600 ms; no review of planned
+  enrolment.replanned, intersections none → gathering
+    file.timetable.tables = [{number: 1, switches: [{minute: 1, plan: x}]}]; file.intersections =
+      []; filed = 4126 characters, digest 5627b33196f0eb10; filedIntersections = []
+    gather of gathering in 600 ms; no review of planned
+`);
+
+given('a node; enrolment.replanned, holidays none; election.elected; replica.committed; replica.answered, ticket 0; replica.committed, command plan.adopt, index 3', `
+  in planned
+  enrolment.replanned, intersections none → gathering
+    file.holidays = [x]; file.intersections = []; filedIntersections = []; holidays = [x]
+    gather of gathering in 600 ms; no review of planned
 `);
 
 given('a node; election.elected; clock.told, skipped 480 1 2 x x; replica.committed; replica.answered, ticket 0; replica.committed, command plan.adopt, index 3', `

@@ -32,7 +32,7 @@ const starts = {
       stages: [{ id: 'P', green: ['p'] }, { id: 'Q', green: ['q'] }, { id: 'R', green: ['r'] }],
       node: 'b',
     },
-    links: [], filedPlans: [],
+    links: [], planFile: {},
     stored: {
       group: null, ballot: null, settled: null, contract: null, vote: { term: 0, votedFor: null },
       log: { base: null, first: 1, entries: [] },
@@ -61,7 +61,7 @@ given('a node', `
     spawns 0.node.running from bus
     spawns 1.node.running from clock
     spawns 2.node.running from storage
-    spawns 3.node.running from lamps with 1680 characters, digest 5b87daf11efc9940
+    spawns 3.node.running from lamps with 1678 characters, digest 66500dfe994f7c79
     spawns 4.node.running from contract with 948 characters, digest 05856bfc20eae8c6
     spawns 5.node.running from membership with 1445 characters, digest 6983160348d3a043
     spawns 6.node.running from genesis with 538 characters, digest d2b70e0f4db94bfa
@@ -75,25 +75,26 @@ given('a node', `
     spawns 14.node.running from electorate with 467 characters, digest 89d5de77c9a08f22
     spawns 15.node.running from timekeeper with 483 characters, digest 1018ba5b2150e727
     spawns 16.node.running from timebase with 534 characters, digest e290207d226cb00f
-    spawns 17.node.running from timetable with 512 characters, digest baca67d37ce05629
-    spawns 18.node.running from coordination with 478 characters, digest dab4570d6e4d09e0
-    spawns 19.node.running from orders with 492 characters, digest 6d4316c72d1e1440
-    spawns 20.node.running from calls with {id: b, intersection: x, isObserver: false, storedEnd:
+    spawns 17.node.running from timetable with 511 characters, digest 54dc7b37e817a50d
+    spawns 18.node.running from coordination with 477 characters, digest c76aa12e6af00f0a
+    spawns 19.node.running from seeding with {id: b, file: {}}
+    spawns 20.node.running from orders with 492 characters, digest 6d4316c72d1e1440
+    spawns 21.node.running from calls with {id: b, intersection: x, isObserver: false, storedEnd:
       {index: 0, term: 0}}
-    spawns 21.node.running from description with 472 characters, digest 85f1c00217179488
-    spawns 22.node.running from startup with 608 characters, digest b3b0f6209afc1f2e
-    spawns 23.node.running from reload
-    spawns 24.node.running from demand with 895 characters, digest 806f7a0d0d1db5b8
-    spawns 25.node.running from schedule with 490 characters, digest e0c1f09d04517fdb
-    spawns 26.node.running from holder with 1397 characters, digest 7d6bea97ae9f1382
-    spawns 27.node.running from arrivals with 446 characters, digest ee0ee1313a703759
-    spawns 28.node.running from fallback with 513 characters, digest d6546c46b65c45c8
-    spawns 29.node.running from mode
-    spawns 30.node.running from phases with 962 characters, digest 2ba1234f16fdf353
-    spawns 31.node.running from witness with 435 characters, digest c188ef3cac11668c
-    spawns 32.node.running from keys with {id: b, district: d, isObserver: false}
-    spawns 33.node.running from sensors with 1680 characters, digest 5b87daf11efc9940
-    spawns 34.node.running from wire with 1680 characters, digest 5b87daf11efc9940
+    spawns 22.node.running from description with 472 characters, digest 85f1c00217179488
+    spawns 23.node.running from startup with 608 characters, digest b3b0f6209afc1f2e
+    spawns 24.node.running from reload
+    spawns 25.node.running from demand with 895 characters, digest 806f7a0d0d1db5b8
+    spawns 26.node.running from schedule with 490 characters, digest e0c1f09d04517fdb
+    spawns 27.node.running from holder with 1397 characters, digest 7d6bea97ae9f1382
+    spawns 28.node.running from arrivals with 446 characters, digest ee0ee1313a703759
+    spawns 29.node.running from fallback with 513 characters, digest d6546c46b65c45c8
+    spawns 30.node.running from mode
+    spawns 31.node.running from phases with 962 characters, digest 2ba1234f16fdf353
+    spawns 32.node.running from witness with 435 characters, digest c188ef3cac11668c
+    spawns 33.node.running from keys with {id: b, district: d, isObserver: false}
+    spawns 34.node.running from sensors with 1678 characters, digest 66500dfe994f7c79
+    spawns 35.node.running from wire with 1678 characters, digest 66500dfe994f7c79
   node.failed → failSafe
     stops 0.node.running
     stops 1.node.running
@@ -130,6 +131,7 @@ given('a node', `
     stops 32.node.running
     stops 33.node.running
     stops 34.node.running
+    stops 35.node.running
     says node.failed {reason: a reason}
   node.stop → stopped
     stops 0.node.running
@@ -167,6 +169,7 @@ given('a node', `
     stops 32.node.running
     stops 33.node.running
     stops 34.node.running
+    stops 35.node.running
     is done
   xstate.error.actor.wire → failSafe
     stops 0.node.running
@@ -204,6 +207,7 @@ given('a node', `
     stops 32.node.running
     stops 33.node.running
     stops 34.node.running
+    stops 35.node.running
     says node.failed {reason: a reason}
 `);
 

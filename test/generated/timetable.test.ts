@@ -19,15 +19,32 @@ const intersection = {
   stages: [{ id: 'P', green: ['p'] }, { id: 'Q', green: ['q'] }, { id: 'R', green: ['r'] }],
   node: 'b',
 };
-const filed = {
-  id: 'morning', cycleS: 45,
-  intersections: [
+const file = {
+  plans: [
     {
-      id: 'x', offsetS: 10,
-      splits: [{ stage: 'P', splitS: 15 }, { stage: 'Q', splitS: 15 }, { stage: 'R', splitS: 15 }],
+      id: 'plan', cycleS: 45,
+      intersections: [
+        {
+          id: 'x', offsetS: 0,
+          splits: [
+            { stage: 'P', splitS: 15 }, { stage: 'Q', splitS: 15 }, { stage: 'R', splitS: 15 },
+          ],
+        },
+      ],
+    },
+    {
+      id: 'morning', cycleS: 45,
+      intersections: [
+        {
+          id: 'x', offsetS: 10,
+          splits: [
+            { stage: 'P', splitS: 15 }, { stage: 'Q', splitS: 15 }, { stage: 'R', splitS: 15 },
+          ],
+        },
+      ],
+      hours: { from: '07:00', to: '09:30' },
     },
   ],
-  hours: { from: '07:00', to: '09:30' },
 };
 const state = {
   voters: [{ node: 'a', store: 'sa' }, { node: 'b', store: 'sb' }, { node: 'c', store: 'sc' }],
@@ -44,52 +61,11 @@ const state = {
     ],
   },
 };
-const plans = {
-  id: 'x', cycleS: 6,
-  intersections: [
-    {
-      id: 'x', cycleS: 6, free: true, coordinated: ['x'], fixedForceOffs: ['x'], offsetS: 1,
-      splits: [{ stage: 'x', splitS: 1 }],
-    },
-  ],
-  hours: { from: 'a', to: 'x', days: ['x'] },
-};
 
 const starts = {
-  'a node': {
-    id: 'b', intersection,
-    filed: [
-      {
-        id: 'plan', cycleS: 45,
-        intersections: [
-          {
-            id: 'x', offsetS: 0,
-            splits: [
-              { stage: 'P', splitS: 15 }, { stage: 'Q', splitS: 15 }, { stage: 'R', splitS: 15 },
-            ],
-          },
-        ],
-      },
-      filed,
-    ],
-    state,
-  },
+  'a node': { id: 'b', intersection, file, state },
   'a node without a log': {
-    id: 'b', intersection,
-    filed: [
-      {
-        id: 'plan', cycleS: 45,
-        intersections: [
-          {
-            id: 'x', offsetS: 0,
-            splits: [
-              { stage: 'P', splitS: 15 }, { stage: 'Q', splitS: 15 }, { stage: 'R', splitS: 15 },
-            ],
-          },
-        ],
-      },
-      filed,
-    ],
+    id: 'b', intersection, file,
     state: {
       voters: [{ node: 'a', store: 'sa' }, { node: 'b', store: 'sb' }, { node: 'c', store: 'sc' }],
       members: [],
@@ -108,33 +84,33 @@ const starts = {
       stages: [{ id: 'P', green: ['p'] }, { id: 'Q', green: ['q'] }, { id: 'R', green: ['r'] }],
       nodes: { p: 'b', q: 'a', r: 'a' },
     },
-    filed: [
-      {
-        id: 'plan', cycleS: 45,
-        intersections: [
-          {
-            id: 'x', offsetS: 0,
-            splits: [
-              { stage: 'P', splitS: 15 }, { stage: 'Q', splitS: 15 }, { stage: 'R', splitS: 15 },
-            ],
-          },
-        ],
-      },
-      filed,
-    ],
-    state,
+    file, state,
   },
 };
 
 /** Events by name. In a table, `wait` fires the next timer and `stall N` pauses for N ms. */
 const usual = {
   'clock.due': { type: 'clock.due', id: 'timetable:repeat', atMs: 0 },
-  'clock.told': {
-    type: 'clock.told', minute: 480, today: ['x'], yesterday: ['x'],
-    skipped: { minute: 480, fromMinute: 1, toMinute: 1, today: ['x'], yesterday: ['x'] }, wallMs: 0,
-    isUnconfirmed: true,
+  'clock.told': { type: 'clock.told', minute: 480 },
+  'enrolment.replanned': {
+    type: 'enrolment.replanned',
+    plans: [
+      {
+        id: 'x', cycleS: 6,
+        intersections: [
+          {
+            id: 'x', cycleS: 6, free: true, coordinated: ['x'], fixedForceOffs: ['x'], offsetS: 1,
+            splits: [{ stage: 'x', splitS: 1 }],
+          },
+        ],
+        hours: { from: 'a', to: 'x', days: ['x'] },
+      },
+    ],
+    timetable: {
+      week: [1, 1, 1, 1, 1, 1, 1], tables: [{ number: 1, switches: [{ minute: 1, plan: 'x' }] }],
+    },
+    holidays: ['x'], intersections: ['x'],
   },
-  'enrolment.replanned': { type: 'enrolment.replanned', plans: [plans], intersections: ['x'] },
   'replica.committed': {
     type: 'replica.committed', index: 1, term: 1,
     command: {
@@ -159,12 +135,14 @@ const usual = {
 };
 const events = {
   ...usual,
-  'clock.told, minute 720': { ...usual['clock.told'], minute: 720 },
-  'clock.told, no isUnconfirmed, no skipped, no today, no wallM': {
-    type: 'clock.told', minute: 480,
+  'clock.told, isUnconfirmed true, skipped 480 1 1 x x, today x': {
+    ...usual['clock.told'], today: ['x'], yesterday: ['x'],
+    skipped: { minute: 480, fromMinute: 1, toMinute: 1, today: ['x'], yesterday: ['x'] }, wallMs: 0,
+    isUnconfirmed: true,
   },
-  'enrolment.replanned, intersections none': { ...usual['enrolment.replanned'], intersections: [] },
-  'enrolment.replanned, no intersections': { type: 'enrolment.replanned', plans: [plans] },
+  'enrolment.replanned, timetable 1 1 1 1 1 1 1 none': {
+    ...usual['enrolment.replanned'], timetable: { week: [1, 1, 1, 1, 1, 1, 1], tables: [] },
+  },
   'timebase.changed, no local, source host': { type: 'timebase.changed', source: 'host' },
   'timebase.changed, source leader': { ...usual['timebase.changed'], source: 'leader' },
 };
@@ -181,13 +159,10 @@ given('a node', `
     leaderless of leaderless.waiting in 60000 ms
   clock.due → stays
   enrolment.replanned → stays
-    filed = [{id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated: [x],
-      fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}], hours: {from: a, to: x,
-      days: [x]}}]; filedIntersections = [x]
-  enrolment.replanned, no intersections → stays
-    filed = [{id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated: [x],
-      fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}], hours: {from: a, to: x,
-      days: [x]}}]
+    file.plans = [{id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated:
+      [x], fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}], hours: {from: a, to:
+      x, days: [x]}}]; file.timetable = {week: [1, 1, 1, 1, 1, 1, 1], tables: [{number: 1, switches:
+      [{minute: 1, plan: x}]}]}; file.holidays = [x]; file.intersections = [x]
   timebase.changed → stays; hasLocalTime = true
   timebase.changed, source leader → following
     handover of following in 70000 ms; no leaderless of leaderless.waiting
@@ -218,12 +193,6 @@ given('a node of a shared intersection', `
 given('a node; enrolment.replanned', `
   in leaderless.waiting
   enrolment.replanned → stays
-  enrolment.replanned, intersections none → stays; filedIntersections = []
-`);
-
-given('a node; timebase.changed', `
-  in leaderless.waiting
-  wait → leaderless.asking; says clock.ask; no leaderless of leaderless.waiting
 `);
 
 given('a node; timebase.changed, source leader', `
@@ -242,6 +211,11 @@ given('a node; wait', `
   wait → stays; review of leaderless.running in 10000 ms
 `);
 
+given('a node; timebase.changed', `
+  in leaderless.waiting
+  wait → leaderless.asking; says clock.ask; no leaderless of leaderless.waiting
+`);
+
 given('a node; timebase.changed; wait', `
   in leaderless.asking
   clock.told → leaderless.running
@@ -250,21 +224,20 @@ given('a node; timebase.changed; wait', `
     choice = {id: morning.t0.1, cycleS: 45, intersections: [{id: x, offsetS: 10, splits: [{stage: P,
       splitS: 15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; count = 1
     review of leaderless.running in 10000 ms
-  clock.told, minute 720 → leaderless.running; review of leaderless.running in 10000 ms
-  clock.told, no isUnconfirmed, no skipped, no today, no wallM → leaderless.running
-    says timetable.selected {plan: {id: morning.t0.1, cycleS: 45, intersections: [{id: x, offsetS:
-      10, splits: [{stage: P, splitS: 15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}}
-    choice = {id: morning.t0.1, cycleS: 45, intersections: [{id: x, offsetS: 10, splits: [{stage: P,
-      splitS: 15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; count = 1
+`);
+
+given('a node; enrolment.replanned, timetable 1 1 1 1 1 1 1 none; timebase.changed; wait', `
+  in leaderless.asking
+  clock.told, isUnconfirmed true, skipped 480 1 1 x x, today x → leaderless.running
     review of leaderless.running in 10000 ms
 `);
 
-given('a node; wait; timebase.changed', `
+given('a node; enrolment.replanned, timetable 1 1 1 1 1 1 1 none; wait; timebase.changed', `
   in leaderless.running
   wait → leaderless.asking; says clock.ask; no review of leaderless.running
 `);
 
-given('a node; timebase.changed; wait; clock.told, no isUnconfirmed, no skipped, no today, no wallM', `
+given('a node; timebase.changed; wait; clock.told', `
   in leaderless.running
   clock.due → stays
     says timetable.selected {plan: {id: morning.t0.1, cycleS: 45, intersections: [{id: x, offsetS:
@@ -273,11 +246,20 @@ given('a node; timebase.changed; wait; clock.told, no isUnconfirmed, no skipped,
   replica.restored → stays; says clock.wake {id: timetable:repeat, atMs: 60000}
 `);
 
-given('a node; timebase.changed; wait; clock.told, no isUnconfirmed, no skipped, no today, no wallM; timebase.changed, source leader', `
+given('a node; timebase.changed; wait; clock.told; timebase.changed, source leader', `
   in following
   wait → stays
     says timetable.selected {plan: {id: plan.t1.1, cycleS: 45, intersections: [{id: x, offsetS: 0,
       splits: [{stage: P, splitS: 15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}}
     choice = null
     no handover of following
+`);
+
+given('a node without a log; enrolment.replanned, timetable 1 1 1 1 1 1 1 none; timebase.changed; wait; enrolment.replanned; clock.told, isUnconfirmed true, skipped 480 1 1 x x, today x', `
+  in leaderless.running
+  replica.committed → stays; choice = null
+  replica.restored → stays
+    state.members = 461 characters, digest 9845bab099f77ba6; state.plan = {id: plan.t1.1, cycleS:
+      45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS: 15}, {stage: Q, splitS:
+      15}, {stage: R, splitS: 15}]}]}; choice = null
 `);

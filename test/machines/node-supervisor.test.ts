@@ -27,7 +27,7 @@ const input: NodeInput = {
   isObserver: false,
   intersection: anyIntersection(seeded(1)),
   links: [],
-  filedPlans: [],
+  planFile: {},
   stored: emptyStoredState,
 };
 

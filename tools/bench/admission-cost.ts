@@ -54,7 +54,7 @@ const input: NodeInput = {
   isObserver: false,
   intersection: null,
   links: [],
-  filedPlans: [],
+  planFile: {},
   stored: emptyStoredState,
 };
 

@@ -7,6 +7,7 @@ import type { ActorRefFrom } from 'xstate';
 import { lastIndexOf, lastTermOf } from '../../../machines/cluster/consensus/log.ts';
 import { tentativeState } from '../../../machines/cluster/consensus/replica-state.ts';
 import { hasLog } from '../../../machines/cluster/member/stored-state.ts';
+import { toPlanFile } from '../../../machines/district/commands/plan-sources.ts';
 import type { descriptionMachine } from '../../../machines/district/description/description.ts';
 import {
   type AgreedDescription,
@@ -23,13 +24,13 @@ import { pendingCarried } from '../../../machines/district/merge/carried.ts';
 import { saveCountdowns } from '../../../machines/district/orders/countdowns.ts';
 import { districtStateMachine } from '../../../machines/district/state-machine.ts';
 import { assert } from '../../../protocol/assert.ts';
-import { canonicalJson, digestOf } from '../../../protocol/digest.ts';
+import { digestOf } from '../../../protocol/digest.ts';
+import { digestPlans } from '../../../protocol/district/agreed-plans.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { BusEvent, Emitted } from '../../../protocol/district/events/event.ts';
 import { decodeCommand } from '../../../protocol/district/log/decoded-command.ts';
 import { intersectionOf, isShared } from '../../../protocol/district/queries.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
-import { resolveSchedule } from '../../../protocol/district/schedule.ts';
 import { startVerifier, type Verifier } from '../command-verification/command-verifier.ts';
 import { DriverSupport } from '../io/driver-support.ts';
 import type { NodeDescription } from './node-types.ts';
@@ -85,28 +86,23 @@ export const withRunningDescription = (options: ResolvedNodeOptions): ResolvedNo
   };
 };
 
-const readPlans = (district: District) => ({
-  plans: [...resolveSchedule(district)],
-  intersections: district.intersections.map(({ id }) => id),
-});
-
 /**
- * Gives the node the plans of its current file when any intersection is changed or added. A leader
- * would otherwise go on selecting plans that were made for the district as it was.
+ * Gives the node the plans of its current file when any intersection is changed or added. The district
+ * would otherwise keep plans that were made for it as it was, until all nodes have restarted.
  */
 const reloadPlansOnChange = (
   { watch, send }: Pick<NodeWiring, 'watch' | 'send'>,
   readFile: () => District,
 ): void => {
-  let active = readPlans(readFile());
+  let active = toPlanFile(readFile());
   watch((event) => {
     if (event.type !== 'replica.committed') return;
     const command = decodeCommand(event.command);
     const joined = command.kind === 'member.admit' ? command.intersection?.id : undefined;
-    const isAdded = joined !== undefined && !active.intersections.includes(joined);
+    const isAdded = joined !== undefined && !active.intersections?.includes(joined);
     if (!isAdded && command.kind !== 'description.change') return;
-    const current = readPlans(readFile());
-    if (canonicalJson(current.plans) === canonicalJson(active.plans)) return;
+    const current = toPlanFile(readFile());
+    if (digestPlans(current) === digestPlans(active)) return;
     active = current;
     const replanned: Emitted = { type: 'enrolment.replanned', ...current };
     send(replanned, 'enrolment');

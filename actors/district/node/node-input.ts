@@ -1,5 +1,6 @@
 /** Derives the supervisor machine's input from a node's options and its recovered store. */
 
+import { toPlanFile } from '../../../machines/district/commands/plan-sources.ts';
 import type { NodeInput } from '../../../machines/district/input/node-input.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { NODE_FEATURES } from '../../../protocol/district/log/features.ts';
@@ -9,7 +10,6 @@ import {
   intersectionOf,
   nodesOf,
 } from '../../../protocol/district/queries.ts';
-import { resolveSchedule } from '../../../protocol/district/schedule.ts';
 import { createClusterInput, DEFAULT_EXPECT_MS } from '../../node/assembly.ts';
 import type { Verifier } from '../command-verification/command-verifier.ts';
 import { hasUnverifiedOrder } from '../command-verification/unverified-orders.ts';
@@ -39,10 +39,7 @@ export const createNodeInput = (
     links: [...district.links, ...(district.borders ?? [])].filter(({ from, to }) =>
       [from, to].includes(intersection?.id ?? ''),
     ),
-    filedPlans: resolveSchedule(district),
-    ...(district.plans.length > 0 && {
-      filedIntersections: district.intersections.map((one) => one.id),
-    }),
+    planFile: toPlanFile(district),
     forcedMsMax: forcedMsMax(district),
     // An external controller has no lamp driver, and falls back on its own program.
     ...(district.fallbackCycle && !options.signalControl && { fallbackCycle: true }),

@@ -31,7 +31,7 @@ import { IntersectionStatus } from '../observability/intersection-status.ts';
 import { computeNodeForecast } from '../observability/node-forecast.ts';
 import { OrderDurability } from '../observability/order-durability.ts';
 import { readRetimingExclusions } from '../observability/retiming-view.ts';
-import { readScheduleStatus } from '../observability/schedule-view.ts';
+import { readPlanSetStatus, readScheduleStatus } from '../observability/schedule-view.ts';
 import { readServedPreemption } from '../observability/served-preemption.ts';
 import { readTimeBaseStatus } from '../observability/time-base-view.ts';
 import type { GreenwaveNode } from './node-types.ts';
@@ -121,7 +121,8 @@ export const createStatusResponder = (
   const getPlanning = () => {
     const notRetimed = readRetimingExclusions(wiring.stateOf);
     const schedule = readScheduleStatus(wiring.stateOf);
-    return notRetimed && { notRetimed, ...(schedule && { schedule }) };
+    const plans = readPlanSetStatus(wiring.stateOf);
+    return notRetimed && { notRetimed, ...(schedule && { schedule }), ...(plans && { plans }) };
   };
 
   const forecast = () => computeNodeForecast(wiring.stateOf, clock.now());

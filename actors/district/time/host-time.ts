@@ -28,7 +28,7 @@ const ZONE_CHANGE_MS = 600_000;
 const RESOLUTION_MS = 10;
 
 export interface HostTimeOptions {
-  readonly district: Pick<District, 'timeZone' | 'holidays'>;
+  readonly district: Pick<District, 'timeZone'>;
   readonly clock: Clock;
   readonly wall: () => number;
   /** Replaces the minutes since midnight. */
@@ -109,13 +109,13 @@ export class HostTime implements ClockReader {
   }
 
   #readScheduleTime(utcMs: number): ScheduleTime {
-    const { district, clock } = this.#options;
+    const { clock } = this.#options;
     const local = this.#local;
     const change = findClockChange(this.#toLocalTime, utcMs);
     // The time base follows a change a moment later. A host in another zone has other changes.
     const isOwnChange = local && change && [change.fromMs, change.toMs].includes(local.zoneMs);
     return local && !isOwnChange
-      ? readScheduleTime(readUtc, clock.now() + local.aheadMs, district.holidays)
-      : readScheduleTime(this.#toLocalTime, utcMs, district.holidays);
+      ? readScheduleTime(readUtc, clock.now() + local.aheadMs)
+      : readScheduleTime(this.#toLocalTime, utcMs);
   }
 }

@@ -2,7 +2,7 @@
 
 import { DAY_MS } from '../../../protocol/cluster/time-base.ts';
 import type { Days } from '../../../protocol/district/calendar.ts';
-import { HOLIDAY, WEEKDAYS } from '../../../protocol/district/calendar.ts';
+import { WEEKDAYS } from '../../../protocol/district/calendar.ts';
 import { createOffsetReader } from '../../../protocol/district/time-zone.ts';
 
 /** A local date and time of day. */
@@ -40,17 +40,16 @@ const toUtcTime = (ms: number): LocalTime => {
 };
 
 /**
- * Returns the day identifiers that a timetable entry can match, for `date` and for the previous
- * day. An identifier is a day of the week, `holiday` or a calendar date. `date` has the format
- * `2026-12-24`. Holiday dates may omit the year.
+ * Returns the names that a schedule can match, for `date` and for the previous day: the date with and
+ * without its year, and the day of the week. `date` has the format `2026-12-24`.
  */
-export const getDayNames = (date: string, holidays: readonly string[]): Days => {
+export const getDayNames = (date: string): Days => {
   const previousDate = new Date(Date.parse(date) - DAY_MS).toISOString().slice(0, 10);
-  return { today: dayNamesOf(date, holidays), yesterday: dayNamesOf(previousDate, holidays) };
+  return { today: dayNamesOf(date), yesterday: dayNamesOf(previousDate) };
 };
 
-const dayNamesOf = (date: string, holidays: readonly string[]): string[] => {
-  const dates = [date, date.slice('2026-'.length)];
-  const isHoliday = dates.some((candidate) => holidays.includes(candidate));
-  return [...dates, isHoliday ? HOLIDAY : (WEEKDAYS[new Date(date).getUTCDay()] ?? '')];
-};
+const dayNamesOf = (date: string): string[] => [
+  date,
+  date.slice('2026-'.length),
+  WEEKDAYS[new Date(date).getUTCDay()] ?? '',
+];

@@ -47,14 +47,10 @@ export const findClockChange = (
 };
 
 /** Holds the last minute before a repeated hour, and reports a skipped hour beside the local time. */
-export const readScheduleTime = (
-  toLocalTime: ToLocalTime,
-  utcMs: number,
-  holidays: readonly string[] = [],
-): ScheduleTime => {
+export const readScheduleTime = (toLocalTime: ToLocalTime, utcMs: number): ScheduleTime => {
   const read = (atMs: number): ScheduleTime => {
     const { minute, date } = toLocalTime(atMs);
-    return { minute, days: getDayNames(date, holidays) };
+    return { minute, days: getDayNames(date) };
   };
   const change = findClockChange(toLocalTime, utcMs);
   if (!change) return read(utcMs);
@@ -62,7 +58,7 @@ export const readScheduleTime = (
   if (toMs < fromMs) return read(atMs - MINUTE_MS);
   const { minute: fromMinute, date } = readUtc(atMs + fromMs);
   const skipped = {
-    ...getDayNames(date, holidays),
+    ...getDayNames(date),
     minute: fromMinute + Math.floor((utcMs - atMs) / MINUTE_MS),
     fromMinute,
     toMinute: fromMinute + (toMs - fromMs) / MINUTE_MS,

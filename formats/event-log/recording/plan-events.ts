@@ -29,6 +29,8 @@ export const createPlanEvents = ({
 }: RecordingContext): LogEventSource => {
   let adopted: Plan | undefined;
   let activePlanId: string | null | undefined;
+  /** The plan that was last described. An edit changes it, and keeps its id. */
+  let described: Plan | undefined;
   /**
    * The most recently logged parameter value for each event code. An event is logged only when its
    * parameter changes.
@@ -76,8 +78,10 @@ export const createPlanEvents = ({
       if (fact.type !== 'phases.changed') return [];
       const id = fact.plan ?? null;
       // A preemption interrupts the plan but does not end it.
-      if (id === activePlanId || fact.mode === 'preempted') return [];
-      activePlanId = id;
+      if (fact.mode === 'preempted') return [];
+      const isEdited = adopted?.id === id && adopted !== described;
+      if (id === activePlanId && !isEdited) return [];
+      [activePlanId, described] = [id, adopted];
       return describePlan(id).flatMap(([code, exact]) => {
         const parameter = Math.round(exact);
         const hasChanged = last.get(code) !== parameter;

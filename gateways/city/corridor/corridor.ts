@@ -22,6 +22,7 @@ import { type Pairs, withPair } from '../../../machines/collections/immutable-ma
 import { hasCorridorPlan, isAutomaticPlan } from '../../../machines/district/commands/plan-ids.ts';
 import { validateCommand } from '../../../machines/district/replicated-state/apply-command.ts';
 import { digestOf } from '../../../protocol/digest.ts';
+import { agreedPlansOf } from '../../../protocol/district/agreed-plans.ts';
 import { createAdoptCommand, planOf } from '../../../protocol/district/log/free-plans.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import { resolveSchedule } from '../../../protocol/district/schedule.ts';
@@ -140,9 +141,9 @@ const knownPeers = ({ peerMessages, plan, config }: Context): string[] => {
  * corridor.
  */
 const buildCacheKey = (context: Context, { state, minute }: CorridorTick): readonly unknown[] => {
-  const { members, timetable } = state;
-  const isTimed = resolveSchedule(context.config, timetable).some(({ hours }) => hours);
-  return [members, timetable, isTimed && minute, ...knownPeers(context)];
+  const { members, timetable, planSet } = state;
+  const isTimed = resolveSchedule(agreedPlansOf(state, context.config)).some(({ hours }) => hours);
+  return [members, timetable, planSet?.settings, isTimed && minute, ...knownPeers(context)];
 };
 
 const computeOwnPart = (context: Context, tick: CorridorTick): Pick<Context, 'own' | 'part'> => {

@@ -10,6 +10,7 @@
  * releases would reject log entries with that field.
  */
 
+import { resolvePlans, toPlanFile } from '../../../machines/district/commands/plan-sources.ts';
 import { findCorridors } from '../../../machines/signals/coordination/corridors.ts';
 import { applyPlanChanges } from '../../../machines/signals/coordination/plan-changes.ts';
 import { selectNextPlan } from '../../../machines/signals/coordination/plan-selection.ts';
@@ -20,7 +21,6 @@ import type { State } from '../../../protocol/district/log/log-commands.ts';
 import { intersectionsOf } from '../../../protocol/district/log/roster.ts';
 import type { ConfiguredPlan, IntersectionPlan, Plan } from '../../../protocol/district/plan.ts';
 import type { Timetable } from '../../../protocol/district/plan-timetable.ts';
-import { resolveSchedule } from '../../../protocol/district/schedule.ts';
 import { type CorridorPart, type CorridorPlan, STOPS_MAX } from './corridor-messages.ts';
 
 /** The fields of the district file that are needed to coordinate signals with other districts. */
@@ -30,6 +30,7 @@ export interface DistrictConfig {
   readonly links: readonly Link[];
   readonly plans: readonly ConfiguredPlan[];
   readonly timetable?: Timetable;
+  readonly holidays?: readonly string[];
   readonly borders?: readonly Border[];
 }
 
@@ -52,8 +53,7 @@ export const computeOwnPlan = (
   { state, minute, days }: PlanningInputs,
 ): Plan =>
   selectNextPlan({
-    filed: resolveSchedule(district, state.timetable),
-    filedIntersections: district.intersections?.map(({ id }) => id),
+    ...resolvePlans(state, toPlanFile(district)),
     state,
     minute,
     days,

@@ -89,12 +89,12 @@ export class CorridorMember {
   }
 
   async #tick(): Promise<void> {
-    const { observer, district, clockBound } = this.#options;
+    const { observer, clockBound } = this.#options;
     const boundMs = clockBound ?? (await queryChronyBound());
     if (this.#isClosed) return;
     const atMs = Date.now();
     const commonMs = observer.commonMs();
-    const { minute, days } = readScheduleTime(this.#localTime, atMs, district.holidays);
+    const { minute, days } = readScheduleTime(this.#localTime, atMs);
     this.#actor.send({
       type: 'corridor.look',
       atMs,

@@ -7,6 +7,7 @@
 import { isEndedBy, isLampOrder } from '../../../machines/district/commands/overrides.ts';
 import { findOutdatedBase } from '../../../machines/district/proposals/derived-commands.ts';
 import { digestOf } from '../../../protocol/digest.ts';
+import { withAgreedPlans } from '../../../protocol/district/agreed-plans.ts';
 import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import { type Order, orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
 import { cycleTimingOf, markFreeIntersections, runsFree } from '../../../protocol/district/plan.ts';
@@ -175,11 +176,11 @@ const requestGreen = ({ view, commit }: CommandContext, group: string) => {
   return commit({ kind: 'priority.call', id, intersection, group, forS: DEFAULT_ETA_S });
 };
 
-const toPlanContext = async ({ district, view, state }: CommandContext): Promise<PlanContext> => ({
-  district,
-  numbers: view.numbers,
-  state: await state(),
-});
+const toPlanContext = async (context: CommandContext): Promise<PlanContext> => {
+  const { district, view } = context;
+  const state = await context.state();
+  return { district: withAgreedPlans(district, state), numbers: view.numbers, state };
+};
 
 /** Of the commands that are derived from the same value, one succeeds in each attempt. */
 const DERIVE_ATTEMPTS_MAX = 32;

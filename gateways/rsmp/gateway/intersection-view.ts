@@ -9,6 +9,7 @@ import type { DistrictAlarm } from '../../../protocol/alarms.ts';
 import { isGreen, type Lamp } from '../../../protocol/cabinet/lamp.ts';
 import type { SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
+import { agreedPlansOf } from '../../../protocol/district/agreed-plans.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { InboundMessage } from '../../../protocol/district/events/event.ts';
 import { planOf } from '../../../protocol/district/log/free-plans.ts';
@@ -216,7 +217,10 @@ export class IntersectionView {
       ...(this.#mode !== undefined && { isCoordinated: this.#mode === 'coordinated' }),
       ...(stage > 0 && { stage }),
       ...this.#planStatus(),
-      timetable: getCurrentTables(this.#options.district, this.numbers, this.#options.state()),
+      timetable: getCurrentTables(
+        agreedPlansOf(this.#options.state(), this.#options.district),
+        this.numbers,
+      ),
       routes,
       lastRoute: this.#lastRoute,
       priorities,
@@ -301,7 +305,10 @@ export class IntersectionView {
     const { district, state, planTimeMs } = this.#options;
     const plan = planOf(state());
     const { intersection } = this;
-    const plans = toTimePlans(district, this.numbers, { intersection, plan });
+    const plans = toTimePlans(agreedPlansOf(state(), district), this.numbers, {
+      intersection,
+      plan,
+    });
     if (!plan) return { plans, isPlanForced: false };
     const { cycleS, offsetS } = cycleTimingOf(
       markFreeIntersections(plan, [intersection]),

@@ -1,6 +1,6 @@
 /**
- * Builds the log commands for a supervisor's time plan requests: activating a plan from the
- * district file, changing the timings of the active plan, and returning plan selection to the
+ * Builds the log commands for a supervisor's time plan requests: activating a named
+ * plan, changing the timings of the active plan, and returning plan selection to the
  * leader.
  */
 
@@ -22,6 +22,7 @@ import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { basePlanId, numberOfPlan } from './time-plans.ts';
 
 export interface PlanContext {
+  /** The district with the agreed plans and schedule. */
   readonly district: District;
   readonly numbers: DistrictNumbers;
   readonly state: State;
@@ -63,7 +64,7 @@ export const buildReleasePlanCommand = ({
 
 export interface PlanChangeRequest extends PlanContext {
   /**
-   * Computes the timing changes. `configuredPlan` is the plan in the district file from which the
+   * Computes the timing changes. `configuredPlan` is the named plan from which the
    * active plan was derived.
    */
   readonly changes: (activePlan: Plan, configuredPlan: Plan | undefined) => Partial<PlanChanges>;

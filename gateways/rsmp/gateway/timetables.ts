@@ -1,9 +1,9 @@
 /**
  * Reads and sets the plan timetable on behalf of a supervisor. Until a timetable has been set, it
- * is derived from the plan schedule in the district file.
+ * is derived from the hours of the plans.
  */
 import { deriveFrom } from '../../../machines/district/proposals/derived-commands.ts';
-import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
+import type { Command } from '../../../protocol/district/log/log-commands.ts';
 import type { DistrictNumbers } from '../../../protocol/district/numbers.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { describeMissingTimeZone } from '../../../protocol/district/time-zone.ts';
@@ -16,8 +16,8 @@ import { buildWeekSchedule } from './time-plans.ts';
 export const getCurrentTables = (
   district: Pick<District, 'plans' | 'timetable'>,
   numbers: DistrictNumbers,
-  { timetable = district.timetable }: Pick<State, 'timetable'>,
 ): WeekTables => {
+  const { timetable } = district;
   if (!timetable) return buildWeekTables(buildWeekSchedule(district, numbers));
   const toNumberedEntry = ({
     minute,
@@ -57,8 +57,7 @@ const buildTimetableCommand = (
   return { kind: 'timetable.set', timetable, ...deriveFrom(state.timetable) };
 };
 
-const tablesOf = ({ district, numbers, state }: PlanContext) =>
-  getCurrentTables(district, numbers, state);
+const tablesOf = ({ district, numbers }: PlanContext) => getCurrentTables(district, numbers);
 
 /** Builds the log command that sets the week time table (M0016). */
 export const buildWeekTableCommand = (text: string, context: PlanContext): Command => {

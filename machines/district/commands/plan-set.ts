@@ -12,6 +12,8 @@
 import { isVacant } from '../../../protocol/cluster/roster.ts';
 import { omit } from '../../../protocol/collections.ts';
 import {
+  digestPlans,
+  fromSettings,
   hasSameValue,
   indexSettings,
   NO_PLANS_DIGEST,
@@ -47,6 +49,14 @@ export const changesPlanSet = (command: Command): boolean =>
 /** Returns the digest of the plans in a node's file, as the log has it. */
 export const reportedDigestOf = ({ planSet }: State, node: string): string =>
   planSet?.files.find((one) => one.node === node)?.digest ?? planSet?.digest ?? NO_PLANS_DIGEST;
+
+/** Lists the members whose files have neither the plans that were last loaded nor those in force. */
+export const listOtherPlanFiles = ({ planSet, members }: State): string[] => {
+  if (!planSet?.digest || planSet.files.length === 0) return [];
+  const agreed = digestPlans(fromSettings(planSet.settings));
+  const others = new Set(planSet.files.flatMap((one) => (one.digest === agreed ? [] : one.node)));
+  return members.flatMap((one) => (others.has(one.node) && !isVacant(one) ? one.node : []));
+};
 
 /** Checks a timing against its intersection. One that has yet to join cannot be checked. */
 const checkSetting = (state: State, setting: PlanSetting): string[] => {

@@ -1,9 +1,9 @@
 /** The input of a node's supervisor, and the parts of it that several child machines receive. */
 
 import type { Intersection, Link } from '../../../protocol/district/district.ts';
-import type { ConfiguredPlan } from '../../../protocol/district/plan.ts';
 import { findStoredEnd } from '../../cluster/consensus/stored-log.ts';
 import type { MemberInput } from '../../cluster/member/member-input.ts';
+import type { PlanFile } from '../commands/plan-sources.ts';
 import type { AgreedDescription } from '../description/description-choice.ts';
 import type { StoredOrders } from '../orders/stored-orders.ts';
 import { replayLog } from '../replicated-state/log-replay.ts';
@@ -30,10 +30,8 @@ export interface NodeInput extends MemberInput {
    * `district` field.
    */
   readonly links: readonly Link[];
-  /** Signal plans from the district file, with its timetable as their `hours`. */
-  readonly filedPlans: readonly ConfiguredPlan[];
-  /** The ids of the intersections in the district file. */
-  readonly filedIntersections?: readonly string[];
+  /** The plans and the schedule of the district file. */
+  readonly planFile: PlanFile;
   /** Maximum duration of an operator override that forces a sensor or an input, in milliseconds. */
   readonly forcedMsMax?: number;
   /** True if the node arms its lamp driver with a fallback cycle. */

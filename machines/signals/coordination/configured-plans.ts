@@ -1,12 +1,12 @@
 /**
- * Fits the plans of a node's district file to the district as the log describes it. Files are not
- * replicated, so a plan may lack an intersection, or have been made for another description of it.
+ * Fits the named plans to the district's intersections. The two change
+ * independently, so a plan may lack an intersection, or have been made for another description of it.
  *
  * One rule covers these cases: a plan runs wherever it can. Each other intersection gets a substitute
  * timing, and an alarm names it. A plan is skipped as a whole only if it times no intersection.
  */
 
-import type { Days } from '../../../protocol/district/calendar.ts';
+import { type Days, withHolidays } from '../../../protocol/district/calendar.ts';
 import { checkPlan } from '../../../protocol/district/check-intersection.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { planOf } from '../../../protocol/district/log/free-plans.ts';
@@ -48,7 +48,7 @@ export const restrictPlan = (plan: Plan, state: State): Plan => {
 
 /**
  * Returns a timing for an intersection that `plan` cannot time. In order of preference, it is the one
- * that it already runs under that plan (from another leader's file), that of the default plan, that
+ * that it already runs under that plan, that of the default plan, that
  * of its existing program, or a computed one.
  */
 const findSubstitute = (
@@ -96,7 +96,7 @@ const fitPlan = (configured: Plan, sources: PlanSources): Plan | undefined => {
 export const findDuePlan = (sources: PlanSources, minute: number, days: Days): Plan | undefined => {
   let schedule = sources.filed;
   for (;;) {
-    const due = findScheduledPlan(schedule, minute, days);
+    const due = findScheduledPlan(schedule, minute, withHolidays(days, sources.holidays));
     const plan = due && fitPlan(due, sources);
     if (plan || !due) return plan;
     schedule = schedule.filter((one) => one !== due);

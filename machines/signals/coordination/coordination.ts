@@ -1,8 +1,8 @@
 /**
  * Proposes the district's signal plan while this node is the leader (`plan-selection.ts` selects
  * the plan). A plan is proposed when an intersection is added or removed, when the schedule in
- * force calls for another, when measured traffic makes another plan clearly better, and after
- * an election if the new leader's district file specifies a different plan.
+ * force calls for another, when measured traffic makes another plan clearly better, and when
+ * a plan that an operator runs by hand has expired.
  *
  * Plan changes are kept rare, because each change disrupts coordination for one or two cycles:
  * - The active plan is never proposed again.
@@ -25,10 +25,12 @@ import { assertEvent, assign, enqueueActions, setup } from 'xstate';
 import type { Timing } from '../../../protocol/cluster/timing.ts';
 import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/district/events/event.ts';
 import { createAdoptCommand, planOf } from '../../../protocol/district/log/free-plans.ts';
-import type { ConfiguredPlan, Plan } from '../../../protocol/district/plan.ts';
-import { resolveSchedule } from '../../../protocol/district/schedule.ts';
+import type { Plan } from '../../../protocol/district/plan.ts';
 import { withPair } from '../../collections/immutable-map.ts';
 import { hasCorridorPlan, isPlanReleased } from '../../district/commands/plan-ids.ts';
+import { changesPlanSet } from '../../district/commands/plan-set.ts';
+import { type PlanFile, readPlanFile, resolvePlans } from '../../district/commands/plan-sources.ts';
+import { deriveFrom } from '../../district/proposals/derived-commands.ts';
 import { applyEventToState, initialState } from '../../district/replicated-state/apply-command.ts';
 import { addReport } from './flow-history.ts';
 import {
@@ -38,6 +40,7 @@ import {
   isTimedChangeDue,
   type PlanningState,
   readTimeOfDay,
+  releaseExpiredPlan,
   selectDesiredPlan,
   selectNextPlan,
   servesIntersection,
@@ -46,17 +49,10 @@ import {
 export interface CoordinationInput {
   readonly id: string;
   readonly timing: Timing;
-  readonly filed: readonly ConfiguredPlan[];
-  /** The ids of the intersections in the district file. */
-  readonly filedIntersections?: readonly string[] | undefined;
+  readonly file: PlanFile;
 }
 
 export interface Context extends CoordinationInput, PlanningState {
-  /**
-   * The plans as configured in the district file, before an operator's timetable replaces their
-   * time-of-day schedules.
-   */
-  readonly configuredPlans: readonly ConfiguredPlan[];
   /**
    * Number of plan checks since the active plan was adopted, capped at `CORRIDOR_EXPIRY_REVIEWS`.
    * The leader checks the plan once a minute.
@@ -74,6 +70,7 @@ export type Events =
       | 'contract.changed'
       | 'enrolment.replanned'
       | 'clock.told'
+      | 'clock.due'
       | 'timekeeper.synced'
       | 'timebase.changed'
       | 'arrivals.counted'
@@ -83,6 +80,7 @@ export type Events =
 /** Interval at which the leader checks whether another plan would be better. */
 const REVIEW_INTERVAL_MS = 60_000;
 const MINUTES_PER_DAY = 1440;
+const EXPIRY_TIMER_ID = 'coordination:expiry';
 /**
  * Minimum time for which a plan stays active before a plan computed from measured traffic may
  * replace it. Counted in plan checks, which run once a minute.
@@ -104,11 +102,11 @@ const createAdoptRequest = (plan: Plan | null, { state, count: ticket }: Plannin
 /**
  * Selects the district's signal plan while this node is the leader, and proposes it with a
  * `replica.request` event. Reviews the plan once a minute against the time of day and the measured
- * traffic. The input `filed` lists the plans of the district file.
+ * traffic. The plans of the input `file` count until the district has loaded its plans.
  *
  * @example
  * ```ts
- * const [start] = initialTransition(coordinationMachine, { id: 'n1', timing, filed: [] });
+ * const [start] = initialTransition(coordinationMachine, { id: 'n1', timing, file: {} });
  * ```
  */
 export const coordinationMachine = setup({
@@ -159,11 +157,16 @@ export const coordinationMachine = setup({
       assertEvent(event, 'replica.committed');
       return event.command.kind === 'plan.adopt' && isPlanReleased(event.command.plan);
     },
-    /** The timetable decides which plan is due, and the members whether it can run. */
+    /** The timetable and an expiry decide which plan is due, and the members whether it can run. */
     affectsSchedule: ({ event }) => {
       assertEvent(event, 'replica.committed');
       const { kind } = event.command;
+      if (kind === 'plan.adopt') return event.command.forS !== undefined;
       return kind === 'timetable.set' || kind === 'district.admit' || kind === 'district.dismiss';
+    },
+    changesPlans: ({ event }) => {
+      assertEvent(event, 'replica.committed');
+      return changesPlanSet(event.command);
     },
     isTimedChangeDue: ({ context, event }) => {
       assertEvent(event, 'clock.told');
@@ -174,23 +177,16 @@ export const coordinationMachine = setup({
     applyEntry: assign(({ context, event }) => {
       assertEvent(event, ['replica.committed', 'replica.restored']);
       const state = applyEventToState(context.state, event);
-      const hasTimetableChanged = state.timetable !== context.state.timetable;
       return {
         state,
-        ...(hasTimetableChanged && {
-          filed: resolveSchedule({ plans: context.configuredPlans }, state.timetable),
-        }),
+        ...resolvePlans(state, context.file),
         ...(state.plan?.id !== context.state.plan?.id && { reviews: 0 }),
       };
     }),
     replacePlans: assign(({ context, event }) => {
       assertEvent(event, 'enrolment.replanned');
-      const { plans, intersections: filedIntersections = context.filedIntersections } = event;
-      return {
-        configuredPlans: plans,
-        filedIntersections,
-        filed: resolveSchedule({ plans }, context.state.timetable),
-      };
+      const file = readPlanFile(event);
+      return { file, ...resolvePlans(context.state, file) };
     }),
     recordTerm: assign(({ event }) => {
       assertEvent(event, 'election.elected');
@@ -219,8 +215,22 @@ export const coordinationMachine = setup({
     }),
     requestTimeOfDay: enqueueActions(({ context, enqueue }) => {
       // The answer also ends a plan that a removed schedule has left behind.
-      if (context.filed.some(({ hours }) => hours) || isTimedChangeDue(context))
-        enqueue.emit({ type: 'clock.ask' });
+      const isTimed = context.state.planExpiry || context.filed.some(({ hours }) => hours);
+      if (isTimed || isTimedChangeDue(context)) enqueue.emit({ type: 'clock.ask' });
+    }),
+    /** Releases an operator's plan that has expired, or waits for its end. */
+    expirePlan: enqueueActions(({ context: { state }, event, enqueue }) => {
+      assertEvent(event, 'clock.told');
+      if (!state.planExpiry || event.wallMs === undefined) return;
+      const released = releaseExpiredPlan(state, event.wallMs);
+      if (released) {
+        const command = { ...createAdoptCommand(released), ...deriveFrom(state.plan) };
+        enqueue.emit({ type: 'replica.request', owner: 'coordination', ticket: 0, command });
+        return;
+      }
+      const leftMs = state.planExpiry.untilMs - event.wallMs;
+      if (leftMs > 0 && leftMs <= REVIEW_INTERVAL_MS)
+        enqueue.emit({ type: 'clock.wake', id: EXPIRY_TIMER_ID, atMs: event.at + leftMs });
     }),
     proposePlan: enqueueActions(({ context, enqueue }) => {
       const planning = { ...context, count: context.count + 1 };
@@ -254,7 +264,7 @@ export const coordinationMachine = setup({
   description: "Selects and proposes the district's signal plan while this node is the leader.",
   context: ({ input }) => ({
     ...input,
-    configuredPlans: input.filed,
+    ...resolvePlans(initialState([]), input.file),
     state: initialState([]),
     term: 0,
     count: 0,
@@ -343,6 +353,12 @@ export const coordinationMachine = setup({
             actions: 'applyEntry',
           },
           {
+            description: 'A named plan or the schedule has changed.',
+            guard: 'changesPlans',
+            target: 'gathering',
+            actions: ['applyEntry', 'requestTimeOfDay'],
+          },
+          {
             description: 'An operator has restored automatic plan selection.',
             guard: 'releasesPlan',
             target: 'planning',
@@ -363,6 +379,12 @@ export const coordinationMachine = setup({
             guard: 'invalidatesPlan',
             target: 'gathering',
             actions: 'applyEntry',
+          },
+          {
+            description: 'A named plan or the schedule has changed.',
+            guard: 'changesPlans',
+            target: 'gathering',
+            actions: ['applyEntry', 'requestTimeOfDay'],
           },
           {
             description: 'An operator has restored automatic plan selection.',
@@ -404,8 +426,15 @@ export const coordinationMachine = setup({
             target: 'planning',
             actions: 'recordTimeOfDay',
           },
-          { description: 'Records the time of day.', actions: 'recordTimeOfDay' },
+          {
+            description: 'Records the time of day, and ends a plan that has expired.',
+            actions: ['recordTimeOfDay', 'expirePlan'],
+          },
         ],
+        'clock.due': {
+          description: "An operator's plan may have expired: asks for the time.",
+          actions: 'requestTimeOfDay',
+        },
         'enrolment.replanned': {
           description: 'The plans of the district file have changed.',
           target: 'gathering',
@@ -427,6 +456,12 @@ export const coordinationMachine = setup({
             actions: 'applyEntry',
           },
           {
+            description: 'A named plan or the schedule has changed.',
+            guard: 'changesPlans',
+            target: 'gathering',
+            actions: ['applyEntry', 'requestTimeOfDay'],
+          },
+          {
             description: 'An operator has restored automatic plan selection.',
             guard: 'releasesPlan',
             target: 'planning',
@@ -434,7 +469,7 @@ export const coordinationMachine = setup({
             actions: 'applyEntry',
           },
           {
-            description: 'The timetable or a member has changed: asks for the time of day.',
+            description: 'The schedule or a member has changed: asks for the time of day.',
             guard: 'affectsSchedule',
             actions: ['applyEntry', 'requestTimeOfDay'],
           },
@@ -444,6 +479,7 @@ export const coordinationMachine = setup({
     },
     gathering: {
       description: 'Debounces planning, so that several changes cause only one new plan.',
+      on: { 'clock.told': { description: 'Records the time of day.', actions: 'recordTimeOfDay' } },
       after: { gather: { description: 'Debounce delay: selects a plan.', target: 'planning' } },
     },
   },

@@ -4,7 +4,7 @@
  *
  * A plan that an operator selected stays active until the operator returns to automatic selection.
  * Otherwise the plan that is due runs, wherever it can (`configured-plans.ts`). If none is due,
- * the leader starts with the default plan of its district file, or else with the existing
+ * the leader starts with the default plan, or else with the existing
  * programs (`signal-control/plans/existing-timing.ts`). Other intersections get a computed timing. It
  * switches to another plan once measured flows promise clearly less delay. A district with existing
  * programs gets there in small steps (`plan-refinement.ts`). One without gets a whole new plan.
@@ -21,7 +21,7 @@ import type { FactOf } from '../../../protocol/district/events/event.ts';
 import { planOf } from '../../../protocol/district/log/free-plans.ts';
 import type { State } from '../../../protocol/district/log/log-commands.ts';
 import { intersectionsOf } from '../../../protocol/district/log/roster.ts';
-import type { ConfiguredPlan, Plan } from '../../../protocol/district/plan.ts';
+import type { Plan } from '../../../protocol/district/plan.ts';
 import { followsPlan, nodesOf } from '../../../protocol/district/queries.ts';
 import type {
   ExclusionReason,
@@ -34,6 +34,7 @@ import {
   isPlanReleased,
   isSelectionOf,
   MEASURED_NAME,
+  markPlanReleased,
   operatorPlanOf,
   planNameOf,
   STRETCHING_NAME,
@@ -59,8 +60,6 @@ import { buildPlan } from './plan-builder.ts';
 import { refinePlan } from './plan-refinement.ts';
 
 export interface PlanningState extends PlanSources {
-  /** All plans of the file, including those that an operator's timetable has dropped from `filed`. */
-  readonly configuredPlans?: readonly ConfiguredPlan[];
   readonly term: number;
   readonly count: number;
   /** Minutes since midnight, or null until the time of day is known. */
@@ -112,7 +111,7 @@ export const coversDistrict = (plan: Plan | undefined, state: State): boolean =>
 /** Serialises a plan's timings without its id, for comparison. */
 const serialiseTimings = ({ cycleS, intersections }: Plan): string => {
   const sorted = intersections
-    .map((one) => ({ ...one, free: !!one.free }))
+    .map((one) => ({ ...one, cycleS: one.cycleS ?? cycleS, free: !!one.free }))
     .sort((a, b) => (a.id < b.id ? -1 : 1));
   return canonicalJson({ cycleS, intersections: sorted });
 };
@@ -127,6 +126,13 @@ export const isSamePlan = (a: Plan | undefined, b: Plan): boolean =>
  */
 const isOperatorPlan = (plan: Plan, state: State): boolean =>
   suffixOf(plan) === undefined && coversDistrict(plan, state);
+
+/** Returns an operator's plan as released, if its time has passed at `wallMs`. */
+export const releaseExpiredPlan = (state: State, wallMs: number | undefined): Plan | undefined => {
+  const plan = operatorPlanOf(state);
+  const isExpired = wallMs !== undefined && wallMs >= (state.planExpiry?.untilMs ?? Infinity);
+  return plan && isExpired ? markPlanReleased(plan) : undefined;
+};
 
 /** True if the plan was computed from measured flows. A new leader keeps such a plan. */
 const isMeasured = (plan: Plan): boolean =>
@@ -147,7 +153,7 @@ export const selectDuePlan = (planning: PlanningState): Plan | undefined => {
 /**
  * True if the plan may not stay while none is due, because it is a configured or an initial computed
  * plan, but not the default one. It does not matter why: its hours may have ended, or the timetable
- * or the members may have changed. A plan that only another node's file has is left alone.
+ * or the members may have changed.
  */
 const isLeftOver = (plan: Plan, planning: PlanningState): boolean => {
   const { filed, configuredPlans = filed, minute } = planning;

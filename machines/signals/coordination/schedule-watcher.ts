@@ -1,6 +1,6 @@
 /**
  * Raises an alarm for each intersection at which a plan of the schedule cannot be used, whether or not
- * that plan is due. Only the leader's district file decides what runs, so the leader reports.
+ * that plan is due. All nodes have the same plans, so only the leader reports.
  */
 
 import { ALARMS_MAX } from '../../../protocol/alarms.ts';
@@ -38,11 +38,11 @@ interface Obstacle {
   readonly reason: string;
 }
 
-const findObstacles = (plan: Plan, { state }: PlanSources, { id }: NodeView): Obstacle[] =>
+const findObstacles = (plan: Plan, { state }: PlanSources): Obstacle[] =>
   intersectionsOf(state).flatMap((one): Obstacle[] => {
     const problem = (isShared(one) || followsPlan(one)) && findTimingProblem(plan, one);
     if (!problem) return [];
-    const reason = `the scheduled plan ${plan.id} ${problem}, so ${one.id} runs a substitute timing. Correct the plan in the district file of ${id}, and restart that node`;
+    const reason = `the scheduled plan ${plan.id} ${problem}, so ${one.id} runs a substitute timing. Correct the plan in the district file, and apply it`;
     return [{ plan: plan.id, about: one.id, cause: 'noTiming', reason }];
   });
 
@@ -55,10 +55,10 @@ const listObstacles = (sources: PlanSources, node: NodeView): Obstacle[] => {
       plan,
       about: node.intersection ?? node.id,
       cause: 'unknownPlan',
-      reason: `the timetable names the plan ${plan}, which the district file of ${node.id} lacks, so all signals run the default plan in its place. Add it, and restart that node`,
+      reason: `the timetable names the plan ${plan}, which the district lacks, so all signals run the default plan in its place. Add the plan, or change the timetable`,
     }),
   );
-  return [...unknown, ...scheduled.flatMap((plan) => findObstacles(plan, sources, node))];
+  return [...unknown, ...scheduled.flatMap((plan) => findObstacles(plan, sources))];
 };
 
 const listReportedObstacles = (node: NodeView, leader: string | null): Obstacle[] => {

@@ -1,7 +1,7 @@
 /**
  * Follows the schedule while the node has no leader, as an ordinary controller does by its own clock.
  * After a minute without a leader's time, the node selects the plan that is due with the leader's
- * functions (`plan-selection.ts`). Nodes that know the same plans therefore select the same one,
+ * functions (`plan-selection.ts`). It uses the plans and the schedule of its own log. Nodes with the same log therefore select the same one,
  * although they cannot communicate. Nothing is committed.
  *
  * A returning leader usually commits that same plan within a second, and at the latest in its next
@@ -15,19 +15,20 @@ import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { Emitted, FactOf } from '../../../protocol/district/events/event.ts';
-import { planOf } from '../../../protocol/district/log/free-plans.ts';
+import { planOf, withPlan } from '../../../protocol/district/log/free-plans.ts';
 import type { State } from '../../../protocol/district/log/log-commands.ts';
 import { intersectionsOf } from '../../../protocol/district/log/roster.ts';
-import type { ConfiguredPlan, Plan } from '../../../protocol/district/plan.ts';
+import type { Plan } from '../../../protocol/district/plan.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
-import { resolveSchedule } from '../../../protocol/district/schedule.ts';
 import type { LogPosition } from '../../cluster/consensus/log.ts';
+import { type PlanFile, readPlanFile, resolvePlans } from '../../district/commands/plan-sources.ts';
 import { applyEventToState, initialState } from '../../district/replicated-state/apply-command.ts';
 import { skipReplay } from '../../district/replicated-state/log-replay.ts';
 import {
   isTimedChangeDue,
   type PlanningState,
   readTimeOfDay,
+  releaseExpiredPlan,
   selectDesiredPlan,
 } from './plan-selection.ts';
 
@@ -41,10 +42,7 @@ const REPEAT_TIMER_ID = 'timetable:repeat';
 export interface TimetableInput {
   readonly id: string;
   readonly intersection: Intersection | null;
-  /** The plans of the district file. */
-  readonly filed: readonly ConfiguredPlan[];
-  /** The ids of the intersections in the district file. */
-  readonly filedIntersections?: readonly string[] | undefined;
+  readonly file: PlanFile;
   /** The state at the end of the stored log. */
   readonly state: State;
   readonly storedEnd?: LogPosition;
@@ -71,28 +69,24 @@ export type Events = FactOf<
 const findOwnState = ({ id, intersection, state }: Context): State => {
   const described = intersectionsOf(state).find((one) => one.id === intersection?.id);
   if (!intersection || canonicalJson(described) === canonicalJson(intersection)) return state;
-  return {
-    ...initialState([]),
-    members: [{ node: id, store: id, intersection, links: [] }],
-    ...(state.timetable && { timetable: state.timetable }),
-  };
+  return { ...initialState([]), members: [{ node: id, store: id, intersection, links: [] }] };
 };
 
 /** Returns the plan that a leader would adopt at this time of day, if it would adopt one. */
 const selectOwnPlan = (context: Context, time: FactOf<'clock.told'>): Plan | undefined => {
-  const { filed, filedIntersections, choice, count } = context;
+  const { file, choice, count } = context;
   const state = findOwnState(context);
+  const released = choice ? undefined : releaseExpiredPlan(state, time.wallMs);
+  const running = choice ?? released;
   const planning: PlanningState = {
     ...readTimeOfDay(time),
-    filed: resolveSchedule({ plans: filed }, state.timetable),
-    configuredPlans: filed,
-    filedIntersections,
-    state: choice ? { ...state, plan: choice } : state,
+    ...resolvePlans(context.state, file),
+    state: running ? withPlan(state, running) : state,
     term: 0,
     count: count + 1,
     reports: [],
   };
-  const isDue = !planning.state.plan || isTimedChangeDue(planning);
+  const isDue = !planning.state.plan || released || isTimedChangeDue(planning);
   return isDue ? selectDesiredPlan(planning) : undefined;
 };
 
@@ -109,8 +103,11 @@ export const timetableMachine = setup({
       return event.source === 'leader';
     },
     hasChoice: ({ context }) => context.choice !== null,
-    canSelect: ({ context: { intersection, filed, hasLocalTime } }) =>
-      intersection !== null && !isShared(intersection) && filed.length > 0 && hasLocalTime,
+    canSelect: ({ context: { intersection, state, file, hasLocalTime } }) =>
+      intersection !== null &&
+      !isShared(intersection) &&
+      (resolvePlans(state, file).filed.length > 0 || state.planExpiry !== undefined) &&
+      hasLocalTime,
   },
   actions: {
     /**
@@ -139,10 +136,9 @@ export const timetableMachine = setup({
       assertEvent(event, 'timebase.changed');
       return { hasLocalTime: event.local !== undefined };
     }),
-    replacePlans: assign(({ context, event }) => {
+    replacePlans: assign(({ event }) => {
       assertEvent(event, 'enrolment.replanned');
-      const { plans, intersections: filedIntersections = context.filedIntersections } = event;
-      return { filed: plans, filedIntersections };
+      return { file: readPlanFile(event) };
     }),
     requestTimeOfDay: emit({ type: 'clock.ask' as const }),
     selectPlan: enqueueActions(({ context, event, enqueue }) => {

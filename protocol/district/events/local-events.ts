@@ -11,7 +11,8 @@ import { CONTROLS, intersectionSchema } from '../district.ts';
 import { detectorAssignmentSchema } from '../lane.ts';
 import { stateSchema } from '../log/log-commands.ts';
 import { orderSchema } from '../log/operator-orders.ts';
-import { configuredPlanSchema, planSchema } from '../plan.ts';
+import { configuredPlanSchema, holidaysField, planSchema } from '../plan.ts';
+import { timetableSchema } from '../plan-timetable.ts';
 import { modeReportSchema } from '../status/control-mode.ts';
 import { terminationSchema } from '../status/green-reasons.ts';
 import { command, flowFields } from './event-fields.ts';
@@ -277,6 +278,8 @@ export const facts = {
   /** An intersection was changed, and the node now uses the plans in its current district file. */
   'enrolment.replanned': Type.Object({
     plans: Type.Array(configuredPlanSchema),
+    timetable: Type.Optional(timetableSchema),
+    holidays: holidaysField,
     intersections: Type.Optional(Type.Array(text)),
   }),
   /** Whether the description that the node runs may show green. Emitted again when that changes. */

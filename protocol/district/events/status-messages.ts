@@ -19,7 +19,7 @@ import { entityId, GROUPS_MAX } from '../district.ts';
 import { CALLS_MAX, callStatusSchema } from '../log/calls.ts';
 import { descriptionStatusSchema } from '../log/intersection-change.ts';
 import { ORDERS_MAX, orderSchema } from '../log/operator-orders.ts';
-import { scheduleStatusSchema } from '../schedule-status.ts';
+import { planSetStatusSchema, scheduleStatusSchema } from '../schedule-status.ts';
 import { modeReportSchema } from '../status/control-mode.ts';
 import { retimingExclusionsSchema } from '../status/retiming-exclusion.ts';
 import { groupForecastSchema } from '../status/signal-forecast.ts';
@@ -80,6 +80,10 @@ export const statusMessages = {
       schedule: optional(
         scheduleStatusSchema,
         'The plan that is `due`, the one that is `running`, and the intersections whose control takes precedence. Only the leader includes it, with `notRetimed`, if a schedule is in force.',
+      ),
+      plans: optional(
+        planSetStatusSchema,
+        'The nodes whose files have other plans (`otherFiles`), and the plan that an operator runs `byHand`. Only the leader includes it, with `notRetimed`.',
       ),
       commit: optional(
         count,

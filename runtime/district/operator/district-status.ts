@@ -21,7 +21,7 @@ import { type CallStatus, listCalls } from '../../../protocol/district/log/calls
 import type { Order } from '../../../protocol/district/log/operator-orders.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
-import type { ScheduleStatus } from '../../../protocol/district/schedule-status.ts';
+import type { PlanSetStatus, ScheduleStatus } from '../../../protocol/district/schedule-status.ts';
 import { type MergedAlarm, mergeAlarms } from '../../../protocol/district/status/alarm-rows.ts';
 import type { Obstacle } from '../../../protocol/district/status/obstacle.ts';
 import type { RetimingExclusion } from '../../../protocol/district/status/retiming-exclusion.ts';
@@ -95,6 +95,8 @@ export interface ClusterStatus {
   readonly notRetimed?: readonly RetimingExclusion[];
   /** The plan that is due. Absent unless the leader reports a schedule. */
   readonly schedule?: ScheduleStatus;
+  /** Absent unless the leader reports files with other plans, or a plan that runs by hand. */
+  readonly plans?: PlanSetStatus;
   /** The ids of the nodes, grouped by the digest of their cluster configuration. */
   readonly contract: Readonly<Record<string, readonly string[]>>;
   readonly nextContract: Readonly<Record<string, readonly string[]>>;
@@ -272,8 +274,13 @@ const withQuorum = (cluster: ClusterStatus, received: ReceivedStatuses): Cluster
 };
 
 const withPlanning = (cluster: ClusterStatus, { alarms }: ReceivedStatuses): ClusterStatus => {
-  const { notRetimed, schedule } = alarms.get(cluster.leader ?? '') ?? {};
-  return { ...cluster, ...(notRetimed && { notRetimed }), ...(schedule && { schedule }) };
+  const { notRetimed, schedule, plans } = alarms.get(cluster.leader ?? '') ?? {};
+  return {
+    ...cluster,
+    ...(notRetimed && { notRetimed }),
+    ...(schedule && { schedule }),
+    ...(plans && { plans }),
+  };
 };
 
 /**

@@ -32,7 +32,7 @@ export const input = (rest: Partial<NodeInput> = {}): NodeInput => ({
   isObserver: false,
   intersection: null,
   links: [],
-  filedPlans: [],
+  planFile: {},
   stored: emptyStoredState,
   ...rest,
 });

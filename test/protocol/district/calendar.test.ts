@@ -5,6 +5,7 @@ import {
   computePrecedence,
   type Hours,
   hoursConflict,
+  withHolidays,
 } from '../../../protocol/district/calendar.ts';
 
 const HOLIDAYS = ['12-25', '2026-04-03'];
@@ -70,13 +71,13 @@ describe('a plan', () => {
       undefined,
     ],
   ] as const)('%s', (_, plan, date, minute, exactness) => {
-    const precedence = computePrecedence(plan, minute, getDayNames(date, HOLIDAYS));
+    const precedence = computePrecedence(plan, minute, withHolidays(getDayNames(date), HOLIDAYS));
     expect(precedence === undefined ? undefined : Math.floor(precedence / 2)).toBe(exactness);
   });
 });
 
 test('in the night between two holidays, the hours that started last take precedence', () => {
-  const days = getDayNames('2026-12-26', ['12-25', '12-26']);
+  const days = withHolidays(getDayNames('2026-12-26'), ['12-25', '12-26']);
   const [night, early] = [hours('22:00', '02:00', 'holiday'), hours('01:00', '03:00', 'holiday')];
   expect(computePrecedence(early, 90, days)).toBeGreaterThan(
     computePrecedence(night, 90, days) ?? Infinity,

@@ -29,13 +29,19 @@ export const coordination: EventDomain = {
     'a node': {
       id: 'b',
       timing: self.timing,
-      filed: [plan, { ...morningPlan, cycleS: plan.cycleS + 15, intersections: withLongerSplits }],
+      file: {
+        plans: [
+          plan,
+          { ...morningPlan, cycleS: plan.cycleS + 15, intersections: withLongerSplits },
+        ],
+      },
     },
   },
   leaves: ['replica.committed', 'replica.restored'],
   values: {
     'election.elected leader': ['b', 'a'],
     'clock.told minute': [480, 720],
+    'clock.due id': ['coordination:expiry'],
     'arrivals.tell from': ['b', 'a'],
     'arrivals.tell intersection': ['x'],
     'arrivals.tell flows': [flows],
@@ -49,6 +55,11 @@ export const coordination: EventDomain = {
     committedEvent({ kind: 'plan.adopt', plan }, 3, Number(term)),
     committedEvent({ kind: 'plan.adopt', plan: markPlanReleased(plan) }, 3, Number(term)),
     committedEvent({ kind: 'timetable.set' }, 3, Number(term)),
+    committedEvent(
+      { kind: 'plans.edit', settings: [{ kind: 'cycle', plan: 'old' }] },
+      3,
+      Number(term),
+    ),
     ...((state as { members: readonly unknown[] }).members.length > 0
       ? [committedEvent({ kind: 'district.dismiss', node: 'b' }, 4, Number(term))]
       : []),

@@ -36,6 +36,7 @@ import { rejoin } from './rejoin.ts';
 import { replica } from './replica.ts';
 import { primary, sender } from './replicated-actor.ts';
 import { schedule } from './schedule.ts';
+import { seeding } from './seeding.ts';
 import { startup } from './startup.ts';
 import { timebase } from './timebase.ts';
 import { timekeeper } from './timekeeper.ts';
@@ -60,6 +61,7 @@ export const eventDomains: Readonly<Record<MachineName, EventDomain>> = {
   timebase,
   coordination,
   timetable,
+  seeding,
   orders,
   calls,
   description,

@@ -21,7 +21,7 @@ export const node: EventDomain = {
       isObserver: false,
       intersection: soleIntersection,
       links: [],
-      filedPlans: [],
+      planFile: {},
       stored: {
         group: null,
         ballot: null,

@@ -25,7 +25,7 @@ const stored = {
 const node = {
   id: 'b',
   intersection: soleIntersection,
-  filed: [plan, morning],
+  file: { plans: [plan, morning] },
   state: { ...state, ...stored },
 };
 const carried = { type: 'timebase.changed', source: 'carried', local: { aheadMs: 0, zoneMs: 0 } };

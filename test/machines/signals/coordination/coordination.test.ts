@@ -34,7 +34,11 @@ const planOf = (count: number): Plan =>
 
 /** Starts the coordination machine on node n1. Each helper returns the plans that n1 proposes. */
 const startNode = (...configured: ConfiguredPlan[]) => {
-  const runner = new MachineRunner(coordinationMachine, { id: 'n1', timing, filed: configured });
+  const runner = new MachineRunner(coordinationMachine, {
+    id: 'n1',
+    timing,
+    file: { plans: configured },
+  });
   let index = 0;
   return {
     runner,

@@ -62,7 +62,11 @@ const simulateDay = (
   random: () => number,
   diskMsMax = 5000,
 ) => {
-  const runner = new MachineRunner(coordinationMachine, { id: 'n1', timing, filed: configured });
+  const runner = new MachineRunner(coordinationMachine, {
+    id: 'n1',
+    timing,
+    file: { plans: configured },
+  });
   const adopted: Plan[] = [];
   const inForce: { minute: number; plan: Plan | undefined }[] = [];
   const writes: { atMs: number; command: Command }[] = [];

@@ -58,7 +58,11 @@ const plansIn = (emitted: readonly Emitted[]): Plan[] =>
  * proposals are committed immediately.
  */
 const startLeader = (plan: Plan | undefined, ...configured: ConfiguredPlan[]) => {
-  const runner = new MachineRunner(coordinationMachine, { id: 'n1', timing, filed: configured });
+  const runner = new MachineRunner(coordinationMachine, {
+    id: 'n1',
+    timing,
+    file: { plans: configured },
+  });
   let index = 1;
   const proposed: Plan[] = [];
   const handle = (emitted: readonly Emitted[]) => {
@@ -214,7 +218,11 @@ describe('a time-of-day plan', () => {
   });
 
   test('is proposed immediately by a leader that is elected during its hours', () => {
-    const runner = new MachineRunner(coordinationMachine, { id: 'n1', timing, filed: [morning] });
+    const runner = new MachineRunner(coordinationMachine, {
+      id: 'n1',
+      timing,
+      file: { plans: [morning] },
+    });
     runner.send({ type: 'replica.restored', index: 1, term: 1, state: { voters: [], members } });
     const requests = runner.send({ type: 'election.elected', leader: 'n1', term: 2 });
     expect(requests).toEqual([{ type: 'clock.ask' }]);

@@ -109,7 +109,11 @@ test('the leader follows an operator timetable, and returns to the district file
       splits: first ? [{ ...first, splitS: first.splitS + 10 }, ...rest] : rest,
     })),
   };
-  const runner = new MachineRunner(coordinationMachine, { id: 'n1', timing: lan(), filed: [slow] });
+  const runner = new MachineRunner(coordinationMachine, {
+    id: 'n1',
+    timing: lan(),
+    file: { plans: [slow] },
+  });
   let current: State = state;
   let index = 0;
   const commit = (command: Command): string[] => {
