@@ -71,7 +71,7 @@ const table = {
     operation: 'setPlan',
     level: 2,
     how:
-      'Activates the given plan from the district file at all intersections that the plan covers. ' +
+      'Activates the given plan at all intersections that the plan covers. ' +
       '`False` returns plan selection to the leader.',
     arguments: { status: booleanArgument, ...securityCodeArgument, timeplan: integer(0, 255) },
   },
@@ -198,7 +198,7 @@ const table = {
     operation: 'setWeekTable',
     level: 2,
     how:
-      'Replaces the plan schedule of the district file on ordinary days. Schedules for holidays and specific ' +
+      'Replaces the plan schedule on ordinary days. Schedules for holidays and specific ' +
       'dates still apply. On a day without a time table, or before the first switching time of a day, ' +
       'the active plan continues.',
     since: '1.0.13',

@@ -386,7 +386,7 @@ export const statuses: Readonly<Record<string, StatusRow>> = {
   S0022: {
     componentKind: 'controller',
     title: 'List of time plans',
-    how: 'The plans defined in the district file.',
+    how: 'The named plans of the district.',
     since: '1.0.13',
     values: { status: planList(({ number }) => `${number}`) },
   },

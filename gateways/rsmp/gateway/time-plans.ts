@@ -62,7 +62,7 @@ const timingsAt = (
   };
 };
 
-/** Returns the plans in the district file, using the current timings for the active plan. */
+/** Returns the named plans, using the current timings for the active plan. */
 export const toTimePlans = (
   { plans }: Pick<District, 'plans'>,
   numbers: DistrictNumbers,

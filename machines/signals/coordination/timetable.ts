@@ -1,8 +1,9 @@
 /**
  * Follows the schedule while the node has no leader, as an ordinary controller does by its own clock.
  * After a minute without a leader's time, the node selects the plan that is due with the leader's
- * functions (`plan-selection.ts`). It uses the plans and the schedule of its own log. Nodes with the same log therefore select the same one,
- * although they cannot communicate. Nothing is committed.
+ * functions (`plan-selection.ts`). It uses the plans and the schedule in its own log. Nodes with
+ * the same log therefore select the same plan, although they cannot communicate. Nothing is
+ * committed.
  *
  * A returning leader usually commits that same plan within a second, and at the latest in its next
  * review. The node keeps its choice for that long, so that it does not change its plan twice.

@@ -13,6 +13,7 @@ export const listCommands = (serial: number): Command[] => {
   const splits = ['ns', 'ew'].map((stage) => ({ stage, splitS }));
   const intersections = ['x1', 'x2'].map((id) => ({ id, offsetS: serial % 10, splits }));
   const tables = [{ number: 1, switches: [{ minute: serial % 1440 }] }];
+  const holidays = [`${2000 + (serial % 1000)}-01-01`];
   return [
     { ...give, order: 'fixed' },
     { ...give, order: 'stage', of: 'ew', ...timed },
@@ -23,6 +24,7 @@ export const listCommands = (serial: number): Command[] => {
     { kind: 'plan.adopt', plan: { id: `plan${serial}`, cycleS: 2 * splitS, intersections } },
     { kind: 'timetable.set', timetable: { week: [1, 1, 1, 1, 1, 0, 0], tables } },
     { kind: 'timetable.set' },
+    { kind: 'plans.edit', settings: [{ kind: 'schedule', value: { plans: [], holidays } }] },
     end,
     { kind: 'preempt.call', id: `engine${serial}`, ...call },
     { kind: 'preempt.clear', id: `engine${serial}` },
