@@ -6,8 +6,8 @@
 import { runsNamedPlan } from '../../machines/district/commands/plan-ids.ts';
 import { findTimingProblem } from '../../machines/signals/coordination/configured-plans.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
-import { agreedPlansOf, toSignalTiming } from '../../protocol/district/agreed-plans.ts';
 import type { Emitted } from '../../protocol/district/events/event.ts';
+import { agreedPlansOf, toSignalTiming } from '../../protocol/district/log/agreed-plans.ts';
 import { planOf } from '../../protocol/district/log/free-plans.ts';
 import type { Command, State } from '../../protocol/district/log/log-commands.ts';
 import { intersectionsOf } from '../../protocol/district/log/roster.ts';

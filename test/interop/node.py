@@ -29,7 +29,7 @@ HOST = '127.0.0.1'
 FEATURES = ['orders', 'timetables', 'groupTiming', 'intersectionChanges', 'flashDisplays',
             'turnHeads', 'stageAfterFlash', 'adaptiveSettings', 'mainStreetPriority',
             'skipWithoutCall', 'roster', 'registers', 'freePlans', 'stretchedTimetables',
-            'timeBase', 'callCountdowns', 'ringSettings', 'quiet', 'planSet']
+            'timeBase', 'callCountdowns', 'ringSettings', 'quiet']
 
 
 def canonical(value):

@@ -25,9 +25,9 @@ import { saveCountdowns } from '../../../machines/district/orders/countdowns.ts'
 import { districtStateMachine } from '../../../machines/district/state-machine.ts';
 import { assert } from '../../../protocol/assert.ts';
 import { digestOf } from '../../../protocol/digest.ts';
-import { digestPlans } from '../../../protocol/district/agreed-plans.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { BusEvent, Emitted } from '../../../protocol/district/events/event.ts';
+import { digestPlans } from '../../../protocol/district/log/agreed-plans.ts';
 import { decodeCommand } from '../../../protocol/district/log/decoded-command.ts';
 import { intersectionOf, isShared } from '../../../protocol/district/queries.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';

@@ -22,7 +22,7 @@ import { type Pairs, withPair } from '../../../machines/collections/immutable-ma
 import { hasCorridorPlan, isAutomaticPlan } from '../../../machines/district/commands/plan-ids.ts';
 import { validateCommand } from '../../../machines/district/replicated-state/apply-command.ts';
 import { digestOf } from '../../../protocol/digest.ts';
-import { agreedPlansOf } from '../../../protocol/district/agreed-plans.ts';
+import { agreedPlansOf } from '../../../protocol/district/log/agreed-plans.ts';
 import { createAdoptCommand, planOf } from '../../../protocol/district/log/free-plans.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import { resolveSchedule } from '../../../protocol/district/schedule.ts';

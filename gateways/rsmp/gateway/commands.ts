@@ -7,7 +7,7 @@
 import { isEndedBy, isLampOrder } from '../../../machines/district/commands/overrides.ts';
 import { findOutdatedBase } from '../../../machines/district/proposals/derived-commands.ts';
 import { digestOf } from '../../../protocol/digest.ts';
-import { withAgreedPlans } from '../../../protocol/district/agreed-plans.ts';
+import { withAgreedPlans } from '../../../protocol/district/log/agreed-plans.ts';
 import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import { type Order, orderedLamps } from '../../../protocol/district/log/operator-orders.ts';
 import { cycleTimingOf, markFreeIntersections, runsFree } from '../../../protocol/district/plan.ts';

@@ -11,6 +11,7 @@
 
 import { isVacant } from '../../../protocol/cluster/roster.ts';
 import { omit } from '../../../protocol/collections.ts';
+import { checkPlan } from '../../../protocol/district/check-intersection.ts';
 import {
   digestPlans,
   fromSettings,
@@ -19,8 +20,7 @@ import {
   NO_PLANS_DIGEST,
   toIntersectionPlan,
   toSignalTiming,
-} from '../../../protocol/district/agreed-plans.ts';
-import { checkPlan } from '../../../protocol/district/check-intersection.ts';
+} from '../../../protocol/district/log/agreed-plans.ts';
 import type { Decoded } from '../../../protocol/district/log/decoded-command.ts';
 import { planOf, withPlan } from '../../../protocol/district/log/free-plans.ts';
 import type { Command, State } from '../../../protocol/district/log/log-commands.ts';

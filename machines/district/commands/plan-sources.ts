@@ -1,5 +1,5 @@
 /** The sources from which a node selects plans. */
-import { agreedPlansOf, type PlanFields } from '../../../protocol/district/agreed-plans.ts';
+import { agreedPlansOf, type PlanFields } from '../../../protocol/district/log/agreed-plans.ts';
 import type { State } from '../../../protocol/district/log/log-commands.ts';
 import type { ConfiguredPlan } from '../../../protocol/district/plan.ts';
 import { resolveSchedule } from '../../../protocol/district/schedule.ts';

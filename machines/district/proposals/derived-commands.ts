@@ -12,7 +12,7 @@ import {
   digestSetting,
   hasSameValue,
   indexSettings,
-} from '../../../protocol/district/agreed-plans.ts';
+} from '../../../protocol/district/log/agreed-plans.ts';
 import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import { formatTargets } from '../../../protocol/district/log/order-text.ts';
 import {

@@ -7,7 +7,7 @@ import { ROSTER_DIFFERS } from '../../../protocol/cluster/refusal-codes.ts';
 import { isOutdatedNode } from '../../../protocol/cluster/required-features.ts';
 import type { Log } from '../../../protocol/cluster/stored-log.ts';
 import { digestOf } from '../../../protocol/digest.ts';
-import { agreedPlansOf } from '../../../protocol/district/agreed-plans.ts';
+import { agreedPlansOf } from '../../../protocol/district/log/agreed-plans.ts';
 import { decodeCommand } from '../../../protocol/district/log/decoded-command.ts';
 import {
   findFeaturesInUse,

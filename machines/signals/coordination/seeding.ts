@@ -8,6 +8,7 @@
  */
 
 import { assertEvent, assign, emit, enqueueActions, not, setup } from 'xstate';
+import type { Emitted, FactOf } from '../../../protocol/district/events/event.ts';
 import {
   batchSettings,
   diffSettings,
@@ -16,8 +17,7 @@ import {
   indexSettings,
   NO_PLANS_DIGEST,
   toSettings,
-} from '../../../protocol/district/agreed-plans.ts';
-import type { Emitted, FactOf } from '../../../protocol/district/events/event.ts';
+} from '../../../protocol/district/log/agreed-plans.ts';
 import { isCommonFeature } from '../../../protocol/district/log/features.ts';
 import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import { keyOfSetting } from '../../../protocol/district/log/plan-settings.ts';

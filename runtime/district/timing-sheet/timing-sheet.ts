@@ -2,8 +2,8 @@
 import { isAutomaticPlan, planNameOf } from '../../../machines/district/commands/plan-ids.ts';
 import { planFromProgram } from '../../../machines/signals/signal-control/stages/splits.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
-import { withAgreedPlans } from '../../../protocol/district/agreed-plans.ts';
 import type { Control, NumberedIntersection } from '../../../protocol/district/district.ts';
+import { withAgreedPlans } from '../../../protocol/district/log/agreed-plans.ts';
 import { planOf } from '../../../protocol/district/log/free-plans.ts';
 import type { State } from '../../../protocol/district/log/log-commands.ts';
 import { intersectionsOf } from '../../../protocol/district/log/roster.ts';

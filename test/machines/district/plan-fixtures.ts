@@ -3,7 +3,7 @@ import {
   agreedPlansOf,
   type PlanFields,
   toSignalTiming,
-} from '../../../protocol/district/agreed-plans.ts';
+} from '../../../protocol/district/log/agreed-plans.ts';
 import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import type { IntersectionPlan, Plan } from '../../../protocol/district/plan.ts';
 

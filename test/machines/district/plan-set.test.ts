@@ -13,7 +13,7 @@ import {
   type PlanFields,
   toEdits,
   toSettings,
-} from '../../../protocol/district/agreed-plans.ts';
+} from '../../../protocol/district/log/agreed-plans.ts';
 import { findLimitViolation } from '../../../protocol/district/log/command-traits.ts';
 import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import { found, merge, recover, run, x1, x2, x3 } from './merge/clusters.ts';

@@ -1,7 +1,7 @@
 /** Tests that the invariants about a district's timing are violated by what they forbid. */
 import { expect, test } from 'vitest';
-import { digestPlans, toSettings } from '../../../protocol/district/agreed-plans.ts';
 import type { Emitted } from '../../../protocol/district/events/event.ts';
+import { digestPlans, toSettings } from '../../../protocol/district/log/agreed-plans.ts';
 import type { Command } from '../../../protocol/district/log/log-commands.ts';
 import type { ObservedNode } from '../../../simulation/checks/cluster-record.ts';
 import { TimingChecker } from '../../../simulation/checks/timing-invariants.ts';

@@ -1,5 +1,5 @@
 /** Test generator inputs for `seeding`: a member whose file has plans, as leader and as follower. */
-import { digestPlans } from '../../../protocol/district/agreed-plans.ts';
+import { digestPlans } from '../../../protocol/district/log/agreed-plans.ts';
 import { NODE_FEATURES } from '../../../protocol/district/log/features.ts';
 import type { EventDomain } from '../event-domain.ts';
 import { committedEvent, member, plan, restoredEvent, soleIntersection } from './shared-values.ts';

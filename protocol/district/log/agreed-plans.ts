@@ -1,21 +1,21 @@
 /**
  * Converts between the plans and schedule of a district file and the settings in the log
- * (`log/plan-settings.ts`), and gives those that a district has agreed on.
+ * (`plan-settings.ts`), and gives those that a district has agreed on.
  */
 
-import { canonicalJson, digestOf } from '../digest.ts';
-import { memoise, memoiseLatest } from '../memoise.ts';
-import { PART_BYTES_MAX } from './check-sizes.ts';
-import type { State } from './log/log-commands.ts';
+import { canonicalJson, digestOf } from '../../digest.ts';
+import { memoise, memoiseLatest } from '../../memoise.ts';
+import { PART_BYTES_MAX } from '../check-sizes.ts';
+import type { ConfiguredPlan, IntersectionPlan } from '../plan.ts';
+import type { Timetable } from '../plan-timetable.ts';
+import type { State } from './log-commands.ts';
 import {
   keyOfSetting,
   type PlanEdit,
   type PlanSetting,
   type SignalTiming,
   type StoredSetting,
-} from './log/plan-settings.ts';
-import type { ConfiguredPlan, IntersectionPlan } from './plan.ts';
-import type { Timetable } from './plan-timetable.ts';
+} from './plan-settings.ts';
 
 /** The fields of a district, or of its file, that the log replicates as settings. */
 export interface PlanFields {
