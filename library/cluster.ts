@@ -15,6 +15,7 @@ export { joinCluster } from '../runtime/cluster-member/join-cluster.ts';
 export { OperatorError } from '../runtime/files/operator-error.ts';
 export type { FencingToken } from '../runtime/replicated-actor/fencing-token.ts';
 export { getFencingToken } from '../runtime/replicated-actor/fencing-token.ts';
+export type { StoredState } from '../runtime/replicated-actor/migration.ts';
 export { CommitError } from '../runtime/replicated-actor/outbox.ts';
 export type {
   CommitOptions,
@@ -24,4 +25,3 @@ export type {
   ReplicateOptions,
 } from '../runtime/replicated-actor/replicate.ts';
 export { commit, readCurrent, replicate } from '../runtime/replicated-actor/replicate.ts';
-export type { StoredState } from '../runtime/replicated-actor/stored-machine.ts';

@@ -12,6 +12,7 @@ import { decode, encode } from '../../protocol/cluster/codec.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
 import { clusterCommands, type State } from '../../protocol/cluster/log-commands.ts';
 import { type Message, messages } from '../../protocol/cluster/messages.ts';
+import { ACTOR_SYSTEMS } from '../../protocol/cluster/replicated-actor.ts';
 import { REQUIRED_FEATURES } from '../../protocol/cluster/required-features.ts';
 import { AlarmTracker } from '../alarm-list/alarm-tracker.ts';
 import type { TimestampedEvent } from '../bus/bus.ts';
@@ -65,7 +66,7 @@ export const createMember = (
   const options = resolveOptions(given);
   const { id, store, wall, founders } = options;
   const input = {
-    ...createClusterInput(options, REQUIRED_FEATURES),
+    ...createClusterInput(options, [...REQUIRED_FEATURES, ACTOR_SYSTEMS]),
     ...(founders === undefined
       ? { expect: 0, expectForMs: DEFAULT_EXPECT_MS }
       : { expect: founders, founders }),

@@ -6,20 +6,32 @@ import {
   createCommandSchema,
   stateFields,
 } from './log-commands.ts';
-import { actorStateSchema, receiptSchema } from './replicated-actor.ts';
+import {
+  actorChangeSchema,
+  actorStateSchema,
+  faultsSchema,
+  legacyTextSchema,
+  receiptSchema,
+} from './replicated-actor.ts';
 
 export const memberCommands = {
   ...clusterCommands,
   /**
-   * Stores the next state of an application's replicated actor as JSON `text`, unless it is unchanged,
-   * and `receipts` for the events that have led to it. Only the leader of `term` appends it. It never
+   * Stores the `changes` of an application's replicated actor system, and `receipts` for the events
+   * that have led to them. Changes that exceed one entry are sent with `isPartial`, and take effect with
+   * the next entry of that term without it. In the format of 0.11.0, `text` has the whole state unless
+   * that is unchanged; otherwise it is null. Only the leader of `term` appends the command. It never
    * occurs in a district, or in the cluster of a `clusterMember`.
    */
   'actor.commit': Type.Object({
     term: count,
     /** The version of the leader's machine. A leader of 0.11.0 omits it. */
     version: Type.Optional(Type.String()),
-    text: Type.Optional(Type.String()),
+    text: Type.Optional(legacyTextSchema),
+    changes: Type.Optional(Type.Array(actorChangeSchema)),
+    isPartial: Type.Optional(Type.Boolean()),
+    serial: Type.Optional(count),
+    faults: Type.Optional(faultsSchema),
     receipts: Type.Array(receiptSchema),
   }),
 } as const;

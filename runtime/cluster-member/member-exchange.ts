@@ -14,7 +14,7 @@ import type {
 import type { BusEvent } from '../../protocol/cluster/event.ts';
 import { messageOf } from '../../protocol/error-message.ts';
 import { isRecord, parseValidJson } from '../../protocol/json.ts';
-import { checkEvent } from './json-value.ts';
+import { encodeEvent } from './json-value.ts';
 import { Mailbox, QUEUE_BYTES_MAX } from './mailbox.ts';
 
 /** The batches that may wait until a new leader is in charge. Further ones are lost. */
@@ -41,7 +41,7 @@ const toText = (event: unknown): string | Refusal => {
   if (!isEvent(event))
     return { code: 'invalid', reason: '`event` must be an object with a `type`' };
   try {
-    checkEvent(event);
+    encodeEvent(event);
     return JSON.stringify(event);
   } catch (error) {
     return { code: 'invalid', reason: messageOf(error) };

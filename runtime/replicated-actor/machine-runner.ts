@@ -1,173 +1,273 @@
 /**
- * Runs an application's machine for one term of a leader, when `primary.ts` says so. The machine's
- * state is ahead of the log by at most one entry. Its timers and its invoked actors follow only the
+ * Runs an application's actor system for one term of a leader, when `primary.ts` says so. The system's
+ * state is ahead of the log by at most one set of changes. Its timers and its effects follow only the
  * committed state, so an event of theirs can be outdated by the time of its turn, and is then dropped.
+ *
+ * Events and effects run in slices of time, so that a backlog does not delay the heartbeats.
  */
 import type {
-  AnyActorRef,
   AnyActorScope,
   AnyEventObject,
-  AnyMachineSnapshot,
+  AnyStateMachine,
   ExecutableActionObject,
 } from 'xstate';
 import type { Clock } from '../../actors/bus/clock.ts';
 import type { RunResult } from '../../machines/cluster/replicated-actor/primary.ts';
 import {
+  type ActorState,
   BATCH_EVENTS_MAX,
   type Batch,
+  FAULTS_MAX,
+  type Fault,
   type Receipt,
 } from '../../protocol/cluster/replicated-actor.ts';
 import { messageOf } from '../../protocol/error-message.ts';
+import type { ActorKeys } from './actor-keys.ts';
+import type { ActorNode } from './actor-node.ts';
+import { resumeSystem } from './actor-resume.ts';
+import { ActorSystem, type Effect } from './actor-system.ts';
+import type { CommittedActors } from './committed-actors.ts';
+import { EffectActors } from './effect-actors.ts';
+import { EntryWriter } from './entry-writer.ts';
 import { type FencingToken, fencingTokens } from './fencing-token.ts';
-import { type MachineSteps, type Step, withEnded, withoutDeadline } from './machine-steps.ts';
-import { QUEUE_EVENTS_MAX } from './outbox.ts';
-import { type MachineState, serialise, type Timer } from './stored-machine.ts';
+import { toLegacyState } from './legacy-format.ts';
+import { type LocalEvent, LocalEvents } from './local-events.ts';
+import { parseEvent, QUEUE_EVENTS_MAX } from './outbox.ts';
+import { ROOT_KEY } from './stored-machine.ts';
+import { link } from './stored-value.ts';
 
 const REASON_CHARS_MAX = 500;
+/** These keep the faults of an entry small, even if every character is escaped. */
+const FAULT_REASON_CHARS_MAX = 200;
+const FAULT_NAME_CHARS_MAX = 80;
 /** An entry takes no further event once its rejections have this size. */
 const REJECTIONS_BYTES_MAX = 16_000;
-/** Node.js fires a longer timer at once. */
-const TIMER_MS_MAX = 2 ** 31 - 1;
-
-type LocalEvent =
-  { readonly timer: Timer } | { readonly child: AnyActorRef; readonly event: AnyEventObject };
+const SLICE_MS = 50;
 
 export interface RunnerOptions {
-  readonly steps: MachineSteps;
+  readonly machine: AnyStateMachine;
+  readonly input: unknown;
   readonly scope: AnyActorScope;
+  readonly keys: ActorKeys;
   readonly token: FencingToken;
   readonly clock: Clock;
   readonly wall: () => number;
-  /** The committed state as text, if there is one. */
-  readonly text: string | undefined;
-  /** Starts or resumes the machine. */
-  readonly begin: () => Step;
+  /** The committed state, if there is one, and its actors. */
+  readonly state: ActorState | undefined;
+  readonly committed: CommittedActors;
+  /** True once every member can read the state of an actor system. */
+  readonly isUpgraded: () => boolean;
+  readonly submit: (key: number, event: AnyEventObject) => void;
   readonly onEventQueued: () => void;
   readonly onError: (message: string) => void;
 }
 
-const hasChildEnded = ({ type }: AnyEventObject): boolean =>
-  /^xstate\.(done|error)\.actor\./.test(type);
+const hasFailed = ({ node, event }: Pick<LocalEvent, 'node' | 'event'>): boolean =>
+  event.type === `xstate.error.actor.${node.ref.id}`;
 
-const hasChildFailed = ({ type }: AnyEventObject): boolean =>
-  type.startsWith('xstate.error.actor.');
+const hasEnded = (sent: Pick<LocalEvent, 'node' | 'event'>): boolean =>
+  hasFailed(sent) || sent.event.type === `xstate.done.actor.${sent.node.ref.id}`;
+
+const findTimer = ({ node, serial }: LocalEvent) =>
+  node.state.timers.find((timer) => timer.serial === serial && timer.dueMs !== undefined);
+
+const isOutdated = (local: LocalEvent): boolean =>
+  local.serial === undefined ? !local.node.state.isStored : !findTimer(local);
 
 export class MachineRunner {
   readonly #options: RunnerOptions;
-  #state: MachineState;
-  #effects: ExecutableActionObject[];
-  #text: string | undefined;
-  readonly #queue: LocalEvent[] = [];
-  readonly #timers = new Map<Timer, unknown>();
-  /** The invoked actors of the last committed state. */
-  #children: AnyActorRef[] = [];
+  readonly #system: ActorSystem;
+  readonly #writer: EntryWriter;
+  readonly #locals: LocalEvents;
+  readonly #effectActors: EffectActors;
+  /** The further entries of a set of changes that is too large for one. */
+  #entries: RunResult[] = [];
+  #changed: readonly ActorNode[] = [];
+  /** The effects that are committed and have not run yet, last first. */
+  #effects: Effect[] = [];
+  #effectsTimer: unknown;
+  #onIdle: (() => void) | undefined;
+  /** When the batches that wait for earlier local events were first offered. */
+  #batchesSinceMs: number | undefined;
+  #isStopped = false;
 
   constructor(options: RunnerOptions) {
+    const { machine, input, state, committed, keys, token, clock, wall } = options;
     this.#options = options;
-    const { state, effects } = options.begin();
-    this.#state = state;
-    this.#effects = [...effects];
-    this.#text = options.text;
+    this.#writer = new EntryWriter(state);
+    this.#locals = new LocalEvents(clock, wall, options.onEventQueued);
+    this.#system = new ActorSystem({
+      ...options,
+      serial: state?.serial ?? ROOT_KEY + 1,
+      findCommitted: (key) => committed.find(key),
+      findEffect: (key) => this.#effectActors.find(key),
+      validate: (root) => this.#writer.isLegacy && toLegacyState(root),
+    });
+    this.#effectActors = new EffectActors({
+      host: this.#system.host,
+      keys,
+      token,
+      onEvent: (node, event) => this.#receive(node, event),
+      onEmitted: ({ key }, event) => committed.emit(key, event),
+    });
+    this.#checkFormat();
+    if (state) resumeSystem(this.#system, committed.list());
+    else this.#system.begin(machine, input);
     // A deadline that passed without a leader precedes the events that have waited for one.
-    this.#armTimers(state.timers);
+    if (state) this.#locals.setTimers(this.#system.tree.list());
   }
 
-  get snapshot(): AnyMachineSnapshot {
-    return this.#state.snapshot;
+  /** Calls back once the effects of the previous entry have run. */
+  whenIdle(onIdle: () => void): void {
+    if (this.#effects.length === 0) onIdle();
+    else this.#onIdle = onIdle;
   }
 
-  /** Queues an event that an invoked actor has sent back. */
-  receive(child: AnyActorRef, event: AnyEventObject): void {
-    if (this.#queue.length < QUEUE_EVENTS_MAX || hasChildEnded(event))
-      this.#enqueue({ child, event });
-    else
-      this.#options.onError(
-        `${event.type} from ${child.id} was refused: ${QUEUE_EVENTS_MAX} events wait for their commit`,
-      );
-  }
-
-  /** Processes the waiting events that fit in one entry. */
+  /** Processes the waiting events that fit in one slice, and returns the next entry. */
   run(batches: readonly Batch[]): RunResult {
-    for (const local of this.#queue.splice(0, BATCH_EVENTS_MAX)) this.#applyLocal(local);
-    if (this.#queue.length > 0) this.#options.onEventQueued();
-    const receipts = this.#applyBatches(batches);
-    const text = serialise(this.#state);
-    const hasChanged = text !== this.#text;
-    this.#text = text;
-    return { ...(hasChanged && { text }), receipts };
+    if (this.#entries.length === 0) {
+      this.#checkFormat();
+      const receipts = this.#applyEvents(batches);
+      const faults = this.#listFaults();
+      const changed = this.#system.tree.takeChanges();
+      const outcome = { receipts, ...(faults.length > 0 && { faults }) };
+      this.#changed = [...changed.keys()];
+      this.#entries = this.#writer.write(this.#system, changed, outcome);
+    }
+    const [entry = { receipts: [] }] = this.#entries.splice(0, 1);
+    if (entry.isPartial) this.#options.onEventQueued();
+    return entry;
   }
 
   /** Runs the effects of the entry that has committed. */
   runEffects(): void {
-    const { snapshot, timers } = this.#state;
-    const { scope, token } = this.#options;
-    // A transition must not see the token, which would be outdated in a stored context or input.
-    fencingTokens.set(scope.self, token);
-    for (const effect of this.#effects.splice(0)) this.#execute(effect);
-    fencingTokens.delete(scope.self);
-    this.#children = Object.values<AnyActorRef | undefined>(snapshot.children).flatMap(
-      (child) => child ?? [],
-    );
-    this.#armTimers(timers);
+    if (this.#entries.length > 0 || this.#isStopped) return;
+    this.#locals.setTimers(this.#changed);
+    this.#changed = [];
+    this.#effects = this.#system.takeEffects().reverse();
+    this.#runEffectsSlice();
   }
 
   stop(): void {
-    this.#armTimers([]);
-    for (const child of this.#children.splice(0)) this.#options.scope.stopChild(child);
+    this.#isStopped = true;
+    this.#effects = [];
+    this.#options.clock.clearTimeout(this.#effectsTimer);
+    this.#locals.stop();
+    this.#effectActors.stopAll();
   }
 
-  #enqueue(local: LocalEvent): void {
-    if (this.#queue.push(local) === 1) this.#options.onEventQueued();
+  #checkFormat(): void {
+    if (this.#writer.isLegacy && this.#options.isUpgraded()) this.#writer.isLegacy = false;
+  }
+
+  #receive(node: ActorNode, event: AnyEventObject): void {
+    const { onError } = this.#options;
+    if (this.#isStopped || !node.state.isStored) this.#drop({ node, event });
+    else if (this.#locals.sentCount < QUEUE_EVENTS_MAX || hasEnded({ node, event }))
+      this.#locals.add(node, event);
+    else
+      onError(
+        `${event.type} from ${node.ref.id} was refused: ${QUEUE_EVENTS_MAX} events wait for their commit`,
+      );
+  }
+
+  /** No `onError` of the machine can receive a failure any more, such as that of a cleanup function. */
+  #drop(sent: Pick<LocalEvent, 'node' | 'event'>): void {
+    if (!hasFailed(sent)) return;
+    const reason = messageOf(sent.event['error']);
+    this.#options.onError(`the invoked actor ${sent.node.ref.id} failed: ${reason}`);
   }
 
   /** Returns the reason if the event is rejected. It then has no effect. */
-  #apply(readEvent: () => AnyEventObject): string | undefined {
+  #apply(run: () => void): string | undefined {
     try {
-      const { state, effects } = this.#options.steps.apply(this.#state, readEvent());
-      this.#state = state;
-      this.#effects.push(...effects);
+      this.#system.transact(run);
       return undefined;
     } catch (error) {
       return messageOf(error).slice(0, REASON_CHARS_MAX);
     }
   }
 
-  #applyLocal(local: LocalEvent): void {
-    const state = this.#state;
-    const { event } = 'timer' in local ? local.timer : local;
-    const failed = 'child' in local && hasChildFailed(event) ? local.child : undefined;
-    const report = (reason: string) =>
-      this.#options.onError(
-        `${failed ? `the invoked actor ${failed.id} failed` : `${event.type} was rejected`}: ${reason}`,
-      );
-    if ('timer' in local) {
-      if (!state.timers.includes(local.timer)) return;
-      this.#state = withoutDeadline(state, local.timer);
-    } else {
-      if (state.snapshot.children[local.child.id] !== local.child) {
-        // No `onError` of the machine can receive it, for example if a cleanup function throws.
-        if (failed) report(messageOf(event['error']));
-        return;
+  /** Batches follow the local events that were due when they arrived, and precede later ones. */
+  #applyEvents(batches: readonly Batch[]): Receipt[] {
+    const { clock } = this.#options;
+    const startMs = clock.now();
+    const isLate = () => clock.now() - startMs >= SLICE_MS;
+    const untilMs = this.#batchesSinceMs ?? startMs;
+    for (
+      let count = 0, local = this.#locals.peek(untilMs);
+      local;
+      local = this.#locals.peek(untilMs)
+    ) {
+      if (count++ === BATCH_EVENTS_MAX || isLate()) {
+        this.#batchesSinceMs = batches.length > 0 ? untilMs : undefined;
+        return [];
       }
-      if (hasChildEnded(event)) this.#state = withEnded(state, local.child.id);
+      this.#applyLocal(local);
     }
-    const reason = state.snapshot.status === 'active' ? this.#apply(() => event) : undefined;
-    if (reason !== undefined) report(reason);
+    this.#batchesSinceMs = undefined;
+    return this.#applyBatches(batches, isLate);
   }
 
-  #applyBatches(batches: readonly Batch[]): Receipt[] {
+  #applyLocal(local: LocalEvent): void {
+    const { node, event } = local;
+    if (isOutdated(local)) {
+      this.#locals.remove(local);
+      this.#drop(local);
+      return;
+    }
+    const system = this.#system;
+    const timer = local.serial === undefined ? undefined : findTimer(local);
+    const reason = this.#apply(() => {
+      if (timer) return system.fire(node, timer);
+      if (hasFailed(local))
+        system.end(node, { status: 'error', output: undefined, error: event['error'] });
+      else if (hasEnded(local))
+        system.end(node, { status: 'done', output: event['output'], error: undefined });
+      if (node.parent) system.deliver(node.parent, event);
+    });
+    if (reason === undefined) this.#locals.remove(local);
+    else {
+      if (this.#locals.rejected.get(local) !== reason)
+        this.#options.onError(`${event.type} was rejected, and is retried: ${reason}`);
+      this.#locals.postpone(local, reason);
+    }
+  }
+
+  #listFaults(): Fault[] {
+    const faults: Fault[] = [];
+    for (const [local, reason] of this.#locals.rejected) {
+      const { node, event, serial } = local;
+      const owner = (serial === undefined && node.parent) || node;
+      if (isOutdated(local)) this.#locals.remove(local);
+      else
+        faults.push({
+          ...(owner.parent && { actor: String(owner.ref.id).slice(0, FAULT_NAME_CHARS_MAX) }),
+          event: String(event.type).slice(0, FAULT_NAME_CHARS_MAX),
+          reason: reason.slice(0, FAULT_REASON_CHARS_MAX),
+        });
+      if (faults.length === FAULTS_MAX) break;
+    }
+    return faults;
+  }
+
+  #applyBatches(batches: readonly Batch[], isLate: () => boolean): Receipt[] {
     const receipts: Receipt[] = [];
     let [count, rejectionBytes] = [0, 0];
-    const isFull = () => count >= BATCH_EVENTS_MAX || rejectionBytes >= REJECTIONS_BYTES_MAX;
+    const isFull = () =>
+      count >= BATCH_EVENTS_MAX ||
+      rejectionBytes >= REJECTIONS_BYTES_MAX ||
+      (count > 0 && isLate());
     for (const { session, first, events } of batches) {
       if (isFull()) break;
       const receipt: Receipt = { session, through: first - 1, rejections: [] };
       receipts.push(receipt);
       for (const text of events) {
-        if (isFull()) break;
+        // A receipt covers at least one event.
+        if (receipt.through >= first && isFull()) break;
         count += 1;
         receipt.through += 1;
-        const reason = text === '' ? undefined : this.#apply(() => JSON.parse(text));
+        const reason = text === '' ? undefined : this.#apply(() => this.#deliver(text));
         if (reason === undefined) continue;
         const rejection = { number: receipt.through, reason };
         receipt.rejections.push(rejection);
@@ -177,47 +277,64 @@ export class MachineRunner {
     return receipts;
   }
 
-  #execute(effect: ExecutableActionObject): void {
-    const { scope, onError } = this.#options;
-    const report = (error: unknown) =>
-      onError(`the action ${effect.type} failed after its commit: ${messageOf(error)}`);
-    scope.actionExecutor({
-      ...effect,
-      exec: (info, params) => {
-        try {
-          const result: unknown = effect.exec?.(info, params);
-          if (result instanceof Promise) result.catch(report);
-        } catch (error) {
-          report(error);
-        }
-      },
-    });
+  #deliver(text: string): void {
+    const system = this.#system;
+    const { key, event, hasRefs } = parseEvent(text);
+    const node = system.tree.get(key);
+    if (node?.state.phase !== 'running')
+      throw new Error(
+        node?.state.snapshot.status === 'done'
+          ? 'the machine has reached its final state'
+          : 'the actor has stopped',
+      );
+    system.deliver(node, hasRefs ? link(event, system.resolve) : event);
   }
 
-  #armTimers(timers: readonly Timer[]): void {
-    const { clock, wall } = this.#options;
-    const current = new Set(timers);
-    for (const [timer, handle] of this.#timers) {
-      if (current.has(timer)) continue;
-      clock.clearTimeout(handle);
-      this.#timers.delete(timer);
+  #runEffectsSlice(): void {
+    const { clock } = this.#options;
+    // A final state ends the member, so nothing can be left for later.
+    const isFinal = this.#system.root.state.phase === 'ended';
+    const endMs = isFinal ? Number.POSITIVE_INFINITY : clock.now() + SLICE_MS;
+    for (let effect = this.#effects.pop(); effect; effect = this.#effects.pop()) {
+      this.#runEffect(effect);
+      if (clock.now() < endMs || this.#effects.length === 0) continue;
+      this.#effectsTimer = clock.setTimeout(() => this.#runEffectsSlice(), 0);
+      return;
     }
-    const nowMs = wall();
-    const added = timers.flatMap((timer) =>
-      timer.dueMs === undefined || this.#timers.has(timer)
-        ? []
-        : // A host whose clock is behind must not extend the delay.
-          { timer, leftMs: Math.min(timer.dueMs - nowMs, timer.delayMs) },
-    );
-    for (const { timer, leftMs } of added.sort((a, b) => a.leftMs - b.leftMs))
-      this.#arm(timer, leftMs);
+    if (this.#isStopped) return;
+    const onIdle = this.#onIdle;
+    this.#onIdle = undefined;
+    this.#locals.wake();
+    onIdle?.();
   }
 
-  #arm(timer: Timer, leftMs: number): void {
-    const delayMs = Math.min(leftMs, TIMER_MS_MAX);
-    const onElapsed = () => this.#arm(timer, leftMs - delayMs);
-    const isDue = leftMs <= 0;
-    this.#timers.set(timer, isDue ? undefined : this.#options.clock.setTimeout(onElapsed, delayMs));
-    if (isDue) this.#enqueue({ timer });
+  #runEffect(effect: Effect): void {
+    const effects = this.#effectActors;
+    if (effect.type === 'action') this.#runAction(effect.node, effect.action);
+    else if (effect.type === 'sendOut') effect.to.send(effect.event);
+    else if (effect.type === 'emit') this.#options.committed.emit(effect.node.key, effect.event);
+    else if (effect.type === 'send') effects.find(effect.node.key)?.send(effect.event);
+    else if (effect.type === 'start') effects.start(effect.node);
+    else effects.stop(effect.node.key);
+  }
+
+  #runAction({ parent, ref }: ActorNode, action: ExecutableActionObject): void {
+    const { scope, token, onError } = this.#options;
+    const report = (error: unknown) =>
+      onError(`the action ${action.type} failed after its commit: ${messageOf(error)}`);
+    const info = { ...action.info, self: parent ? ref : scope.self };
+    const exec = () => {
+      // A transition must not see the token, which would be outdated in a stored context or input.
+      fencingTokens.set(info.self, token);
+      try {
+        const result: unknown = action.exec?.(info, action.params);
+        if (result instanceof Promise) result.catch(report);
+      } catch (error) {
+        report(error);
+      }
+      fencingTokens.delete(info.self);
+    };
+    if (parent) exec();
+    else scope.actionExecutor({ ...action, exec });
   }
 }

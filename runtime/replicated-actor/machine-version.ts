@@ -1,20 +1,15 @@
 /** Names the version of an actor system, by which the members of a cluster compare their code. */
 import type { AnyStateMachine } from 'xstate';
 import type { ActorState } from '../../protocol/cluster/replicated-actor.ts';
-import { isRecord } from '../../protocol/json.ts';
-import { listNodes } from './stored-machine.ts';
-
-/** It does not use `instanceof`, because a machine may come from another copy of XState. */
-const isMachine = (logic: unknown): logic is AnyStateMachine =>
-  isRecord(logic) && 'implementations' in logic;
+import { findLogic, isMachine, listNodes } from './stored-machine.ts';
 
 const listChildMachines = (machine: AnyStateMachine): AnyStateMachine[] =>
   [
-    ...Object.values(machine.implementations.actors),
-    ...listNodes(machine.root).flatMap(({ config }) =>
-      [config.invoke ?? []].flat().map(({ src }) => src),
+    ...Object.keys(machine.implementations.actors).map((src) => findLogic(machine, src)),
+    ...listNodes(machine.root).flatMap(({ invoke }) =>
+      invoke.map(({ src }) => findLogic(machine, String(src))),
     ),
-  ].filter(isMachine);
+  ].filter((logic) => logic !== undefined).filter(isMachine);
 
 /**
  * Returns the machine's `version`, followed by those of the machines that it can start, as in
@@ -32,7 +27,7 @@ export const nameSystemVersion = (root: AnyStateMachine): string => {
 
 /** Returns the versions that a state has had. A leader of 0.11.0 records only that of the root. */
 export const listVersions = (state: ActorState, machine: AnyStateMachine): readonly string[] => {
-  if (state.versions) return state.versions;
+  if (state.versions || state.text === null) return state.versions ?? [];
   const { version }: { version?: string } = JSON.parse(state.text);
   return [version === machine.version ? nameSystemVersion(machine) : (version ?? '')];
 };

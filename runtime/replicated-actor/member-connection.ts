@@ -3,12 +3,18 @@
 import { createActor } from 'xstate';
 import type { MemberNode } from '../../actors/node/member.ts';
 import type { MemberHost } from '../../actors/node/member-host.ts';
-import { readQuorumStatus } from '../../actors/node/roster-view.ts';
+import { readQuorumStatus, readRosterView } from '../../actors/node/roster-view.ts';
 import { memberStateMachine } from '../../machines/cluster/member/state-machine.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
 import type { Command } from '../../protocol/cluster/log-commands.ts';
-import type { MemberState } from '../../protocol/cluster/member-commands.ts';
-import type { ActorState, Batch, VersionReport } from '../../protocol/cluster/replicated-actor.ts';
+import type { MemberCommand, MemberState } from '../../protocol/cluster/member-commands.ts';
+import {
+  ACTOR_SYSTEMS,
+  type ActorChange,
+  type ActorState,
+  type Batch,
+  type VersionReport,
+} from '../../protocol/cluster/replicated-actor.ts';
 import type { VoterStatus } from '../../protocol/quorum-status.ts';
 import type { ClusterMemberInput } from '../cluster-member/cluster-member.ts';
 import { startMember } from '../cluster-member/join-cluster.ts';
@@ -29,6 +35,8 @@ export interface MemberOptions extends ClusterMemberInput {
 interface Listeners {
   readonly onLeading: (token: FencingToken) => void;
   readonly onFollowing: (leader: string | null) => void;
+  /** Called for each committed entry, before `onCommitted`. */
+  readonly onEntry: (changes: readonly ActorChange[]) => void;
   /** Called before `onLeading`, and possibly several times for one revision. */
   readonly onCommitted: (actor: ActorState, term: number) => void;
   readonly onVoteChanged: (isVoter: boolean) => void;
@@ -40,9 +48,24 @@ interface Listeners {
 
 export interface Connection extends Pick<MemberNode, 'send' | 'stepDown'> {
   listVoters(): readonly VoterStatus[];
+  /** True if each voter, and each other member that runs, can read the state of an actor system. */
+  isUpgraded(): boolean;
   propose(command: Command, onRefused: () => void): void;
   close(): void;
 }
+
+const isActorCommit = (command: Command): command is Extract<MemberCommand, { kind: 'actor.commit' }> =>
+  command.kind === 'actor.commit';
+
+const isUpgraded = ({ getSnapshot }: MemberNode): boolean => {
+  const roster = readRosterView(memberStateMachine, getSnapshot);
+  if (!roster) return false;
+  const { state, voters, liveStoreOf } = roster;
+  const running = state.members.filter(({ node }) => liveStoreOf(node) !== undefined);
+  return [...voters, ...running].every(({ node }) =>
+    state.members.some((one) => one.node === node && one.features?.includes(ACTOR_SYSTEMS)),
+  );
+};
 
 export const connect = (
   options: MemberOptions,
@@ -62,6 +85,7 @@ export const connect = (
       listeners.onReport(event.from, { version: event.version, canRun: event.canRun });
     if (event.type === 'membership.left') listeners.onReport(event.peer, undefined);
     if (event.type !== 'replica.committed' && event.type !== 'replica.restored') return;
+    if (event.type === 'replica.committed' && isActorCommit(event.command)) listeners.onEntry(event.command.changes ?? []);
     const replica = node && readReplica(node.getSnapshot);
     const { actor }: Partial<MemberState> = replica?.state ?? {};
     // Until then, the state may be older than one that this member showed before its restart.
@@ -94,6 +118,7 @@ export const connect = (
     stepDown: (successors) => node?.stepDown(successors),
     listVoters: () =>
       (node && readQuorumStatus(memberStateMachine, node.getSnapshot))?.voters ?? [],
+    isUpgraded: () => node !== undefined && isUpgraded(node),
     propose: (command, onRefused) => {
       if (node && lacksSecondVoter(node, expect)) onRefused();
       else void node?.propose(command).then(({ problems }) => problems.length > 0 && onRefused());

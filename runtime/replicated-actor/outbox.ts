@@ -7,7 +7,9 @@ import {
   VALUE_BYTES_MAX,
 } from '../../protocol/cluster/replicated-actor.ts';
 import { messageOf } from '../../protocol/error-message.ts';
-import { checkEvent } from '../cluster-member/json-value.ts';
+import { type Extension, encodeEvent } from '../cluster-member/json-value.ts';
+import { ROOT_KEY } from './stored-machine.ts';
+import { parseStored } from './stored-value.ts';
 
 export const QUEUE_EVENTS_MAX = 10_000;
 const QUEUE_BYTES_MAX = 32_000_000;
@@ -47,25 +49,39 @@ const RESERVED_TYPE = /^xstate\.(init|stop|after|done|error|snapshot)\b/;
 export const describeRequest = (event: AnyEventObject | null): string =>
   event === null ? 'the read' : `the event ${event?.type}`;
 
+/** Reads an event of a batch. One that is plain JSON and goes to the root is the same as in 0.11.0. */
+export const parseEvent = (
+  text: string,
+): { key: number; event: AnyEventObject; hasRefs: boolean } => {
+  if (!text.startsWith('[')) return { key: ROOT_KEY, event: JSON.parse(text), hasRefs: false };
+  const [key, event] = parseStored(text);
+  return { key, event, hasRefs: text.includes('"$actor":') };
+};
+
 export class Outbox {
+  readonly #extension: Extension;
   readonly #items: Item[] = [];
   #bytes = 0;
   /** How many of the first items the leader may have received. */
   #sentCount = 0;
   #closedReason: string | undefined;
 
-  /** Queues an event, or a read for null. Calls `done` exactly once. */
-  add(event: AnyEventObject | null, done: OnOutcome): void {
+  constructor(extension: Extension) {
+    this.#extension = extension;
+  }
+
+  /** Queues an event for the actor with a key, or a read for null. Calls `done` exactly once. */
+  add(key: number, event: AnyEventObject | null, done: OnOutcome): void {
     const subject = describeRequest(event);
-    let bytes: number;
+    let admitted: Pick<Item, 'text' | 'bytes'>;
     try {
-      bytes = this.#admit(event);
+      admitted = this.#admit(key, event);
     } catch (error) {
       done(new CommitError('refused', subject, messageOf(error)));
       return;
     }
-    this.#bytes += bytes;
-    this.#items.push({ subject, text: event ? JSON.stringify(event) : '', bytes, done });
+    this.#bytes += admitted.bytes;
+    this.#items.push({ subject, ...admitted, done });
   }
 
   /** Returns the oldest events that fit in one batch. With `holdsEvents`, only leading reads do. */
@@ -104,14 +120,16 @@ export class Outbox {
       done(new CommitError('refused', subject, reason));
   }
 
-  #admit(event: AnyEventObject | null): number {
+  #admit(key: number, event: AnyEventObject | null): Pick<Item, 'text' | 'bytes'> {
     if (this.#closedReason !== undefined) throw new Error(this.#closedReason);
     if (event !== null && typeof event?.type !== 'string')
       throw new Error('an event must be an object with a `type`');
     if (event && RESERVED_TYPE.test(event.type)) throw new Error('XState reserves its type');
-    const bytes = event ? checkEvent(event) : 0;
+    const { json, bytes = 0 } = event ? encodeEvent(event, this.#extension) : {};
+    const isPlain = key === ROOT_KEY && json === event && !Array.isArray(event);
+    const text = event ? JSON.stringify(isPlain ? json : [key, json]) : '';
     if (this.#items.length < QUEUE_EVENTS_MAX && this.#bytes + bytes <= QUEUE_BYTES_MAX)
-      return bytes;
+      return { text, bytes };
     throw new Error(
       `the queue is full, at ${QUEUE_EVENTS_MAX} events or ${QUEUE_BYTES_MAX} bytes; wait for earlier events with \`commit\``,
     );

@@ -16,11 +16,14 @@ import { type Clock, realClock } from '../../actors/bus/clock.ts';
 import { placeMember } from '../../actors/node/member-host.ts';
 import { COMMIT_TIMEOUT_MS } from '../../actors/requests/request-client.ts';
 import { ConfigError, type Problem } from '../../protocol/assert.ts';
-import { MachineSteps } from './machine-steps.ts';
+import { ActorKeys } from './actor-keys.ts';
+import { UPDATED } from './committed-actors.ts';
+import { computeInitialSnapshot } from './initial-snapshot.ts';
 import type { MemberOptions } from './member-connection.ts';
+import type { Migrate } from './migration.ts';
 import { CommitError, describeRequest } from './outbox.ts';
 import { Replication, type ReplicationStatus, type Update } from './replication.ts';
-import type { Migrate } from './stored-machine.ts';
+import { ROOT_KEY } from './stored-machine.ts';
 
 /** The input of a replicated actor: the options of its member, and the machine's own `input`. */
 export type ReplicatedInput<Machine extends AnyStateMachine> = MemberOptions &
@@ -28,7 +31,7 @@ export type ReplicatedInput<Machine extends AnyStateMachine> = MemberOptions &
     ? { readonly input?: InputFrom<Machine> }
     : { readonly input: InputFrom<Machine> });
 
-/** The committed snapshot of the machine. Its `children` are empty. */
+/** The committed snapshot of the machine. */
 export type ReplicatedSnapshot<Machine extends AnyStateMachine> = SnapshotFrom<Machine> & {
   readonly replication: ReplicationStatus;
 };
@@ -57,7 +60,7 @@ export interface CommitOptions {
   readonly timeoutMs?: number;
 }
 
-/** A reference to a replicated actor, as `createActor`, `snapshot.children` or `self` give it. */
+/** A reference to a replicated actor or to a descendant, as `createActor`, `snapshot.children` or `self` give it. */
 interface ReplicatedRef<Snapshot, Event> {
   send(event: Event): void;
   getSnapshot(): Snapshot;
@@ -79,10 +82,10 @@ interface Instance {
 
 /** The input of the actor that a snapshot belongs to. It stays out of what inspectors show. */
 const inputs = new WeakMap<ReplicationStatus, Input>();
+/** By the actor, and by its `ActorKeys`. */
 const instances = new WeakMap<object, Instance>();
 
-/** They are recognised by identity, so an application's event may have the same type. */
-const UPDATED = { type: 'replication.updated' };
+/** It is recognised by identity, so an application's event may have the same type. */
 const FAILED = { type: 'replication.failed' };
 
 function assertOptions(input: Input | undefined): asserts input is Input {
@@ -101,7 +104,7 @@ const toSnapshot = (
   input: Input,
 ): Snapshot => {
   inputs.set(replication, input);
-  return { ...snapshot, children: {}, replication };
+  return { ...snapshot, replication };
 };
 
 /**
@@ -128,22 +131,25 @@ export const replicate = <Machine extends AnyStateMachine>(
     const { self } = scope;
     const { options: member, host: system } = placeMember(self, input);
     const { clock = realClock, wall = Date.now } = system;
-    const steps = new MachineSteps(machine, scope, wall);
-    const { snapshot } = steps.start(input.input).state;
+    const onError = member.onError ?? console.error;
+    const submit = (_: number, event: AnyEventObject) =>
+      onError(`${describeRequest(event)} was refused: its receiver is from before revision 1`);
+    const snapshot = computeInitialSnapshot(machine, input.input, { scope, clock, wall, submit });
+    const keys = new ActorKeys();
     const instance: Instance = {
       input,
       clock,
       replication: new Replication({
         machine,
         migrate,
-        steps,
+        keys,
         scope,
         system,
         clock,
         wall,
         input: input.input,
         member,
-        onError: member.onError ?? console.error,
+        onError,
         onUpdate: (update) => {
           instance.update = update;
           self.send(UPDATED);
@@ -154,7 +160,7 @@ export const replicate = <Machine extends AnyStateMachine>(
         },
       }),
     };
-    instances.set(self, instance);
+    instances.set(self, instance).set(keys, instance);
     return toSnapshot(snapshot, { leader: null, revision: 0, isVoter: false }, input);
   };
   const logic: ReplicatedLogic<AnyStateMachine> & Pick<AnyStateMachine, 'root'> = {
@@ -179,7 +185,7 @@ export const replicate = <Machine extends AnyStateMachine>(
         replication.stop('the actor has stopped');
         return { ...snapshot, status: 'stopped', output: undefined, error: undefined };
       }
-      replication.receive(event);
+      replication.send(ROOT_KEY, event);
       return snapshot;
     },
     // The state is in the cluster, so a persisted snapshot has only the way back to it.
@@ -202,7 +208,8 @@ const request = <Result>(
 ): Promise<Result> =>
   new Promise((resolve, reject) => {
     const subject = describeRequest(event);
-    const instance = instances.get(actor);
+    const { keys, key = ROOT_KEY } = ActorKeys.find(actor) ?? {};
+    const instance = keys && instances.get(keys);
     if (!instance)
       throw new CommitError('refused', subject, 'the actor is not from `replicate`, or has failed');
     const { clock, replication } = instance;
@@ -213,7 +220,7 @@ const request = <Result>(
       reject(new CommitError('unknown', subject, `no commit within ${timeoutMs} ms; ${advice}`));
     };
     const timer = timeoutMs < 2 ** 31 ? clock.setTimeout(onTimeout, timeoutMs) : undefined;
-    replication.submit(event, (error) => {
+    replication.submit(key, event, (error) => {
       clock.clearTimeout(timer);
       if (error) reject(error);
       else resolve(actor.getSnapshot());
@@ -221,7 +228,7 @@ const request = <Result>(
   });
 
 /**
- * Sends an event to a replicated actor, and waits until a majority has stored its result.
+ * Sends an event to a replicated actor or to one of its descendants, and waits until a majority has stored its result.
  *
  * @returns A committed snapshot that includes the event, and possibly later ones.
  * @throws {@link CommitError}, whose `outcome` says whether the event can have taken effect.

@@ -15,17 +15,18 @@ import type { Clock } from '../../actors/bus/clock.ts';
 import type { MemberHost } from '../../actors/node/member-host.ts';
 import { primaryMachine } from '../../machines/cluster/replicated-actor/primary.ts';
 import { senderMachine } from '../../machines/cluster/replicated-actor/sender.ts';
-import type { ActorState } from '../../protocol/cluster/replicated-actor.ts';
+import type { ActorState, Fault } from '../../protocol/cluster/replicated-actor.ts';
 import { messageOf } from '../../protocol/error-message.ts';
-import { ChildEvents } from './child-events.ts';
+import type { ActorKeys } from './actor-keys.ts';
+import { CommittedActors, isEcho } from './committed-actors.ts';
 import type { FencingToken } from './fencing-token.ts';
 import { MachineRunner } from './machine-runner.ts';
-import type { MachineSteps } from './machine-steps.ts';
 import { listVersions, nameSystemVersion } from './machine-version.ts';
 import { type Connection, connect, type MemberOptions } from './member-connection.ts';
+import type { Migrate } from './migration.ts';
 import { CommitError, describeRequest, type OnOutcome, Outbox } from './outbox.ts';
 import { Rollout } from './rollout.ts';
-import { type Migrate, restore } from './stored-machine.ts';
+import { createExtension } from './stored-value.ts';
 
 /** What the snapshot of a replicated actor says about its replication. */
 export interface ReplicationStatus {
@@ -43,6 +44,8 @@ export interface ReplicationStatus {
    * votes, and its snapshot stays as it was.
    */
   readonly incompatibility?: string;
+  /** The first few events of timers and invoked actors that were rejected, and are being retried. */
+  readonly faults?: readonly Fault[];
 }
 
 export interface Update {
@@ -57,7 +60,7 @@ export interface ReplicationOptions {
   readonly machine: AnyStateMachine;
   readonly migrate: Migrate | undefined;
   readonly input: unknown;
-  readonly steps: MachineSteps;
+  readonly keys: ActorKeys;
   readonly scope: AnyActorScope;
   readonly member: MemberOptions;
   readonly system: Partial<MemberHost>;
@@ -68,15 +71,19 @@ export interface ReplicationOptions {
   readonly onFailed: (error: unknown) => void;
 }
 
+/** A first state that takes several entries has no actors until the last. */
+const hasActors = ({ text, actors, staged }: ActorState): boolean =>
+  text !== null || actors !== undefined || staged === undefined;
+
 export class Replication {
   readonly #options: ReplicationOptions;
-  readonly #outbox = new Outbox();
+  readonly #outbox: Outbox;
+  readonly #actors: CommittedActors;
   readonly #sender: Actor<typeof senderMachine>;
   readonly #primary: Actor<typeof primaryMachine>;
   readonly #version: string;
   #connection: Connection | undefined;
   #rollout: Rollout | undefined;
-  #childEvents: ChildEvents | undefined;
   #runner: MachineRunner | undefined;
   #token: FencingToken = { cluster: '', term: 0 };
   #committed: ActorState | undefined;
@@ -91,7 +98,12 @@ export class Replication {
 
   constructor(options: ReplicationOptions) {
     this.#options = options;
-    const { clock, member } = options;
+    const { clock, member, keys } = options;
+    this.#outbox = new Outbox(createExtension(keys));
+    this.#actors = new CommittedActors({
+      ...options,
+      submit: (key, event) => this.send(key, event),
+    });
     this.#version = nameSystemVersion(options.machine);
     const shared = { clock, ...(member.inspect && { inspect: member.inspect }) };
     const session = randomBytes(12).toString('base64url');
@@ -102,8 +114,7 @@ export class Replication {
   }
 
   start(): void {
-    const { steps, scope, member, system, clock, onError, onFailed } = this.#options;
-    this.#childEvents = steps.hasChildren ? new ChildEvents(scope) : undefined;
+    const { member, system, clock, onError, onFailed } = this.#options;
     this.#sender.start();
     this.#primary.start();
     this.#connection = connect(
@@ -111,6 +122,7 @@ export class Replication {
       {
         onLeading: (token) => this.#defer(() => this.#changeLeader(member.id, token)),
         onFollowing: (leader) => this.#defer(() => this.#changeLeader(leader)),
+        onEntry: (changes) => this.#actors.recordEntry(changes),
         onCommitted: (actor, term) => this.#defer(() => this.#recordCommit(actor, term)),
         onVoteChanged: (isVoter) => this.#defer(() => this.#changeVote(isVoter)),
         onBatch: (batch) =>
@@ -129,16 +141,15 @@ export class Replication {
     return this.#rollout?.incompatibility ?? this.#rollout?.reasonToWait;
   }
 
-  /** Handles an event that was sent to the actor, by anybody or by an actor that it has invoked. */
-  receive(event: AnyEventObject): void {
-    const child = this.#childEvents?.takeSender(event);
-    if (child) this.#runner?.receive(child, event);
-    else this.submit(event, (error) => error && this.#options.onError(error.message));
+  /** Queues an event whose outcome nobody awaits. */
+  send(key: number, event: AnyEventObject): void {
+    if (!isEcho(event))
+      this.submit(key, event, (error) => error && this.#options.onError(error.message));
   }
 
   /** Queues an event, or a read for null. What is queued in one turn goes into one batch. */
-  submit(event: AnyEventObject | null, done: OnOutcome): void {
-    this.#outbox.add(event, (error) => {
+  submit(key: number, event: AnyEventObject | null, done: OnOutcome): void {
+    this.#outbox.add(key, event, (error) => {
       const reason = event === null && !error ? this.#rollout?.incompatibility : undefined;
       done(
         reason === undefined ? error : new CommitError('refused', describeRequest(event), reason),
@@ -154,9 +165,9 @@ export class Replication {
     this.#rollout?.stop();
     this.#sender.stop();
     this.#primary.stop();
-    this.#childEvents?.close();
     this.#connection?.close();
     this.#outbox.close(reason);
+    this.#actors.close();
   }
 
   /** Keeps the application's code off the stack of the node's bus, and the order of the calls. */
@@ -208,8 +219,9 @@ export class Replication {
   #recordCommit(actor: ActorState, term: number): void {
     const before = this.#committed;
     if (actor.revision <= (before?.revision ?? 0)) return;
-    const { machine, migrate } = this.#options;
-    const { text, ...ledger } = actor;
+    const { machine } = this.#options;
+    const { revision, receipts, horizon } = actor;
+    const ledger = { revision, receipts, horizon };
     this.#committed = actor;
     this.#primary.send({ type: 'actor.committed', ledger, term });
     const runner = this.#committedRunner;
@@ -217,14 +229,16 @@ export class Replication {
     let snapshot: AnyMachineSnapshot | undefined;
     let incompatibility: string | undefined;
     try {
-      if (text !== this.#shown?.text)
-        snapshot = runner?.snapshot ?? restore(machine, text, migrate).snapshot;
-      this.#shown = actor;
+      if (hasActors(actor)) [snapshot, this.#shown] = [this.#actors.update(actor), actor];
     } catch (error) {
       incompatibility = messageOf(error);
     }
     this.#rollout?.recordState(listVersions(actor, machine), incompatibility);
-    this.#publish({ snapshot, runEffects: runner && (() => runner.runEffects()) });
+    const runEffects = () => {
+      runner?.runEffects();
+      this.#actors.finish();
+    };
+    this.#publish({ snapshot, runEffects });
     if (this.#isStopped) return;
     this.#sender.send({ type: 'actor.committed', ledger });
     if (snapshot?.status === 'done') this.stop('the machine has reached its final state');
@@ -232,7 +246,7 @@ export class Replication {
   }
 
   #publish(update: Omit<Update, 'replication'>): void {
-    const revision = this.#shown?.revision ?? 0;
+    const { revision = 0, faults } = this.#shown ?? {};
     const incompatibility = this.#rollout?.incompatibility;
     // The vote can be reported just before the first state.
     const replication = {
@@ -240,6 +254,7 @@ export class Replication {
       revision,
       isVoter: this.#isVoter && revision > 0,
       ...(incompatibility !== undefined && { incompatibility }),
+      ...(faults && { faults }),
     };
     this.#options.onUpdate({ ...update, replication });
   }
@@ -271,10 +286,11 @@ export class Replication {
     // The effects of the previous entry run first, and what they cause can share this one.
     primary.on('machine.run', ({ batches }) => {
       const runner = this.#runner;
-      this.#defer(() => {
+      const run = () => {
         if (runner && runner === this.#runner)
           primary.send({ type: 'machine.ran', result: runner.run(batches) });
-      });
+      };
+      this.#defer(() => runner?.whenIdle(() => this.#guard(run)));
     });
     primary.on('machine.commit', () => {
       this.#committedRunner = this.#runner;
@@ -288,18 +304,13 @@ export class Replication {
   }
 
   #createRunner(): MachineRunner {
-    const { machine, migrate, input, steps, scope, clock, wall, onError } = this.#options;
-    const text = this.#committed?.text;
     return new MachineRunner({
-      steps,
-      scope,
-      clock,
-      wall,
-      text,
-      onError,
+      ...this.#options,
       token: this.#token,
-      begin: () =>
-        text === undefined ? steps.start(input) : steps.resume(restore(machine, text, migrate)),
+      state: this.#shown,
+      committed: this.#actors,
+      isUpgraded: () => this.#connection?.isUpgraded() === true,
+      submit: (key, event) => this.send(key, event),
       onEventQueued: () => this.#primary.send({ type: 'machine.eventQueued' }),
     });
   }

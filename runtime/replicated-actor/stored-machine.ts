@@ -1,18 +1,22 @@
 /**
- * Converts between the snapshot of an application's machine and what the log stores of it. XState's
- * persisted snapshot does not suit: it has the states of the children, but neither their inputs nor
- * any deadline, and in XState 5.19 its history is not JSON.
+ * What the log stores of each actor of a replicated system. XState's persisted snapshot does not suit:
+ * it nests the children in their parent, has neither inputs nor deadlines, and in XState 5.19 its
+ * history is not JSON.
  */
 import type {
+  AnyActorLogic,
   AnyEventObject,
-  AnyMachineSnapshot,
   AnyStateMachine,
   AnyStateNode,
   MachineContext,
+  Snapshot,
   StateValue,
 } from 'xstate';
-import { messageOf } from '../../protocol/error-message.ts';
-import { isRecord } from '../../protocol/json.ts';
+import { listActors } from '../../machines/cluster/member/actor-table.ts';
+import type { ActorState } from '../../protocol/cluster/replicated-actor.ts';
+import { parseStored } from './stored-value.ts';
+
+export const ROOT_KEY = 0;
 
 /** A delayed event. A timer of `after` remains without `dueMs` from when it fires until its exit. */
 export interface Timer {
@@ -21,121 +25,107 @@ export interface Timer {
   readonly delayMs: number;
   /** Unix time. */
   readonly dueMs?: number | undefined;
+  /** Identifies the timer, and orders equal deadlines. 0.11.0 did not store it. */
+  readonly serial?: number | undefined;
+  /** The key of the receiver, if that is another actor. */
+  readonly to?: number | undefined;
 }
 
+/** An `invoke` of an active state that has no stored actor. */
 export interface Invocation {
+  /** True if `stopChild` has removed the actor. */
+  readonly isStopped?: boolean;
+  /** 0.11.0 stored these two instead of an actor. */
   readonly input?: unknown;
   readonly hasEnded?: boolean;
 }
 
-/** What a machine waits for, besides its snapshot. */
-export interface Activities {
-  readonly timers: readonly Timer[];
-  readonly invoke: Readonly<Record<string, Invocation>>;
+/** How an actor was created. The root has none of these. */
+export interface Origin {
+  /** The key of the parent, which is lower than that of the child. */
+  readonly parent?: number | undefined;
+  readonly id?: string | undefined;
+  /** The name of the logic in the parent's machine. XState names that of an inline `invoke`. */
+  readonly src?: string | undefined;
+  readonly systemId?: string | undefined;
+  readonly syncSnapshot?: true | undefined;
 }
 
-/** The stored state of a replicated machine, as `migrate` receives it. */
-export interface StoredState {
-  /** The `version` of the machine that has written the state. */
-  readonly version?: string | undefined;
-  readonly value: StateValue;
-  readonly context: MachineContext;
-}
-
-export type Migrate = (stored: StoredState) => Pick<StoredState, 'value' | 'context'>;
-
-interface StoredMachine extends StoredState, Activities {
+export interface StoredActor extends Origin {
+  readonly isInvoked?: true | undefined;
+  /** True if another actor has taken its id among the parent's children. It keeps running. */
+  readonly isUnlisted?: true | undefined;
+  /** Absent while the actor is active. */
+  readonly status?: 'done' | 'error' | undefined;
   readonly output?: unknown;
+  readonly error?: unknown;
+
+  /** A machine has these. */
+  readonly version?: string | undefined;
+  readonly value?: StateValue;
+  readonly context?: MachineContext;
   /** The ids of the states that each history state remembers. */
-  readonly history: Readonly<Record<string, readonly string[]>>;
+  readonly history?: Readonly<Record<string, readonly string[]>> | undefined;
+  readonly timers?: readonly Timer[] | undefined;
+  readonly invoke?: Readonly<Record<string, Invocation>> | undefined;
+
+  /** A reducer has its persisted snapshot. */
+  readonly snapshot?: Snapshot<unknown>;
+
+  /** An active effect has its input. */
+  readonly input?: unknown;
 }
 
-export interface MachineState extends Activities {
-  readonly snapshot: AnyMachineSnapshot;
-}
+/** It does not use `instanceof`, because a machine may come from another copy of XState. */
+export const isMachine = (logic: AnyActorLogic): logic is AnyStateMachine =>
+  'resolveState' in logic;
+
+/**
+ * A machine and a reducer, such as `fromTransition`, are stepped in their parent's commit. Logic that
+ * has to be started, such as a promise, is an effect, and runs after the commit.
+ */
+export const kindOf = (logic: AnyActorLogic): 'machine' | 'reducer' | 'effect' => {
+  if (isMachine(logic)) return 'machine';
+  return logic.start ? 'effect' : 'reducer';
+};
 
 export const listNodes = (node: AnyStateNode): AnyStateNode[] => [
   node,
   ...Object.values(node.states).flatMap(listNodes),
 ];
 
-export const listActiveNodes = (node: AnyStateNode, value: StateValue = {}): AnyStateNode[] => [
-  node,
-  ...Object.entries(typeof value === 'string' ? { [value]: {} } : value).flatMap(([key, inner]) => {
+export const listActiveNodes = (node: AnyStateNode, value: StateValue = {}): AnyStateNode[] => {
+  const nodes = [node];
+  for (const [key, inner] of Object.entries(typeof value === 'string' ? { [value]: {} } : value)) {
     const child = node.states[key];
-    return child ? listActiveNodes(child, inner) : [];
-  }),
-];
-
-export const toStored = ({ snapshot, timers, invoke }: MachineState): StoredMachine => {
-  const { machine, value, context, output, historyValue } = snapshot;
-  const history = Object.fromEntries(
-    Object.entries<AnyStateNode[]>(historyValue).map(([id, nodes]) => [
-      id,
-      nodes.map((node) => node.id),
-    ]),
-  );
-  return { version: machine.version, value, context, output, history, timers, invoke };
+    if (child) nodes.push(...listActiveNodes(child, inner));
+  }
+  return nodes;
 };
 
-export const serialise = (state: MachineState): string => {
-  const { machine, value } = state.snapshot;
-  const invoke = listActiveNodes(machine.root, value)
-    .flatMap((node) => node.invoke)
-    .map(({ id }) => [id, state.invoke[id]]);
-  return JSON.stringify(toStored({ ...state, invoke: Object.fromEntries(invoke) }));
+/** Returns the logic that a machine has under a name, or in the inline `invoke` of that name. */
+export const findLogic = (parent: AnyActorLogic, src = ''): AnyActorLogic | undefined => {
+  if (!isMachine(parent)) return undefined;
+  const { actors } = parent.implementations;
+  if (Object.hasOwn(actors, src)) return actors[src] as AnyActorLogic;
+  return listInlineLogic(parent).get(src);
 };
 
-/** A history state that remembers a state which no longer exists takes its default again. */
-const resolveHistory = ({ root }: AnyStateMachine, { history }: StoredMachine) =>
-  Object.fromEntries(
-    Object.entries(history).flatMap(([id, ids]) => {
-      const nodes = listNodes(root).filter((node) => ids.includes(node.id));
-      return nodes.length === ids.length ? [[id, nodes]] : [];
-    }),
-  );
+const inlineLogic = new WeakMap<AnyStateMachine, ReadonlyMap<string, AnyActorLogic>>();
 
-const resolve = (machine: AnyStateMachine, stored: StoredMachine): AnyMachineSnapshot => {
-  const { value, context, output } = stored;
-  return machine.resolveState({
-    value,
-    context,
-    output,
-    historyValue: resolveHistory(machine, stored),
+const listInlineLogic = (machine: AnyStateMachine) =>
+  inlineLogic.getOrInsertComputed(machine, () => {
+    const found = new Map<string, AnyActorLogic>();
+    for (const { config, invoke } of listNodes(machine.root))
+      for (const [k, { src }] of [config.invoke ?? []].flat().entries())
+        if (typeof src !== 'string') found.set(String(invoke[k]?.src), src);
+    return found;
   });
-};
 
-const resolveOrMigrate = (machine: AnyStateMachine, stored: StoredMachine, migrate?: Migrate) => {
-  const { version, value, context } = stored;
-  try {
-    if (version === machine.version) return resolve(machine, stored);
-    throw new Error(`its version is ${version}, but that of the machine is ${machine.version}`);
-  } catch (error) {
-    if (!migrate) throw error;
-    const migrated = migrate({ version, value, context });
-    // Otherwise the old context would be committed under the new version.
-    if (migrated?.value === undefined || !isRecord(migrated.context))
-      throw new Error('`migrate` must return `{ value, context }`, and cannot be async');
-    return resolve(machine, { ...stored, value: migrated.value, context: migrated.context });
-  }
-};
-
-/** @throws An error for the user if neither the machine nor `migrate` can resolve the state. */
-export const restore = (
-  machine: AnyStateMachine,
-  text: string,
-  migrate?: Migrate,
-): MachineState => {
-  const stored: StoredMachine = JSON.parse(text);
-  try {
-    const snapshot = resolveOrMigrate(machine, stored, migrate);
-    return { snapshot, timers: stored.timers, invoke: stored.invoke };
-  } catch (cause) {
-    throw new Error(
-      `the machine ${machine.id} cannot resolve the stored state ${JSON.stringify(stored.value)}: ` +
-        `${messageOf(cause)}. The state is kept. Start the machine that has written it, or ` +
-        `${migrate ? 'correct `migrate`' : 'pass `migrate` to `replicate`'}`,
-      { cause },
-    );
-  }
-};
+/** Reads the actors of a state in either format, by key. A parent precedes its children. */
+export const readStoredActors = ({ text, actors }: ActorState): Map<number, StoredActor> =>
+  new Map(
+    text === null
+      ? listActors(actors).map((row) => [row.key, parseStored(row.text)])
+      : [[ROOT_KEY, JSON.parse(text)]],
+  );

@@ -14,13 +14,18 @@ import {
   memberStateSchema,
 } from '../../../protocol/cluster/member-commands.ts';
 import {
+  ACTOR_SYSTEMS,
+  type ActorState,
   continuesLedger,
   EMPTY_LEDGER,
+  type Ledger,
   RECEIPTS_MAX,
   VERSIONS_MAX,
 } from '../../../protocol/cluster/replicated-actor.ts';
 import { applyClusterCommand } from '../commands/cluster-commands.ts';
+import { isAdmission } from '../commands/roster.ts';
 import { memoiseApply, type StateMachine } from '../state-machine.ts';
+import { applyChanges, EMPTY_TABLE } from './actor-table.ts';
 
 const ORIGIN = 'application';
 const NO_REGISTERS = { cluster: ORIGIN, term: 0, count: 0, records: [], held: [], conflicts: [] };
@@ -31,11 +36,32 @@ const recordVersion = (version: string, versions: readonly string[] = []): strin
     ? versions.slice(0, versions.indexOf(version) + 1)
     : [...versions, version].slice(-VERSIONS_MAX);
 
-export const applyActorCommit = <S extends MemberState>(
-  state: S,
-  command: Extract<MemberCommand, { kind: 'actor.commit' }>,
-): S => {
-  const before = state.actor ?? { ...EMPTY_LEDGER, text: '' };
+type ActorCommit = Extract<MemberCommand, { kind: 'actor.commit' }>;
+
+const applyActors = (before: ActorState, command: ActorCommit): Omit<ActorState, keyof Ledger> => {
+  const {
+    term,
+    version,
+    changes = [],
+    text = before.text,
+    serial = before.serial,
+    faults,
+  } = command;
+  const { staged } = before;
+  // What an earlier leader has staged was never acknowledged.
+  const all = staged?.term === term ? [...staged.changes, ...changes] : changes;
+  if (command.isPartial) return { ...before, staged: { term, changes: all } };
+  return {
+    text,
+    ...(text === null && { actors: applyChanges(before.actors ?? EMPTY_TABLE, all) }),
+    ...(serial !== undefined && { serial }),
+    ...(faults && { faults }),
+    ...(version !== undefined && { versions: recordVersion(version, before.versions) }),
+  };
+};
+
+export const applyActorCommit = <S extends MemberState>(state: S, command: ActorCommit): S => {
+  const before = state.actor ?? { ...EMPTY_LEDGER, text: null };
   const revision = before.revision + 1;
   const renewed = new Set(command.receipts.map(({ session }) => session));
   const receipts = [
@@ -43,15 +69,20 @@ export const applyActorCommit = <S extends MemberState>(
     ...command.receipts.map((receipt) => ({ ...receipt, revision })),
   ];
   const actor = {
+    ...applyActors(before, command),
     revision,
-    text: command.text ?? before.text,
     receipts: receipts.slice(-RECEIPTS_MAX),
     horizon: receipts.at(-RECEIPTS_MAX - 1)?.revision ?? before.horizon,
-    ...(command.version !== undefined && {
-      versions: recordVersion(command.version, state.actor?.versions),
-    }),
   };
   return { ...state, actor };
+};
+
+const refuseCommand = (command: MemberCommand, { actor }: MemberState, term: number) => {
+  if (command.kind === 'actor.commit' && command.term !== term)
+    return `the state was computed in term ${command.term}, but the term is ${term}`;
+  if (isAdmission(command) && actor?.text === null && !command.features?.includes(ACTOR_SYSTEMS))
+    return `${command.node} cannot read the state of this replicated actor; upgrade its Greenwave`;
+  return undefined;
 };
 
 export const memberStateMachine: StateMachine<MemberState, MemberCommand> = {
@@ -61,10 +92,10 @@ export const memberStateMachine: StateMachine<MemberState, MemberCommand> = {
       ? applyActorCommit(state, command)
       : applyClusterCommand(state, command),
   ),
-  refuse: (command, _, { term }) =>
-    command.kind === 'actor.commit' && command.term !== term
-      ? { problems: [`the state was computed in term ${command.term}, but the term is ${term}`] }
-      : undefined,
+  refuse: (command, state, { term }) => {
+    const problem = refuseCommand(command, state, term);
+    return problem === undefined ? undefined : { problems: [problem] };
+  },
   expand: (command, _, { term }) => {
     if (command.kind !== 'term.open') return [command];
     const opening = { ...command, origin: { cluster: ORIGIN, term } };

@@ -35,7 +35,7 @@ const INBOX_BATCHES_MAX = 256;
 
 type ActorCommand = Extract<MemberCommand, { kind: 'actor.commit' }>;
 /** What a run of the machine contributes to an entry. */
-export type RunResult = Pick<ActorCommand, 'text' | 'receipts'>;
+export type RunResult = Omit<ActorCommand, 'kind' | 'term'>;
 
 interface Context {
   readonly term: number;

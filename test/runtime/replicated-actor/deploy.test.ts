@@ -11,7 +11,7 @@ import {
 import { commit, type ReplicatedLogic, readCurrent, replicate } from '../../../library/cluster.ts';
 import { decideRollout } from '../../../machines/cluster/replicated-actor/rollout.ts';
 import { nameSystemVersion } from '../../../runtime/replicated-actor/machine-version.ts';
-import type { Migrate } from '../../../runtime/replicated-actor/stored-machine.ts';
+import type { Migrate } from '../../../runtime/replicated-actor/migration.ts';
 import type { CreateRootActor } from '../../../simulation/application/application-host.ts';
 import { simulateCluster } from '../../../simulation/application/simulate-cluster.ts';
 import type { SimulatedCluster } from '../../../simulation/application/simulated-cluster.ts';

@@ -4,6 +4,7 @@ import {
   type AnyStateMachine,
   assign,
   cancel,
+  createActor,
   createMachine,
   emit,
   fromCallback,
@@ -20,9 +21,9 @@ import {
 import { commit, readCurrent } from '../../../runtime/replicated-actor/replicate.ts';
 import {
   type Migrate,
-  restore,
+  restoreActor,
   type StoredState,
-} from '../../../runtime/replicated-actor/stored-machine.ts';
+} from '../../../runtime/replicated-actor/migration.ts';
 import { IDS, SimulatedReplicas, startReplicas } from './simulated-replicas.ts';
 
 const GO = { type: 'go' };
@@ -139,11 +140,10 @@ describe('an invoked actor', () => {
           src: fromPromise(() => Promise.reject(new Error('handled'))),
           onError: { actions: assign({ error: ({ event }) => String(event.error) }) },
         },
-        { id: 'careless', src: fromPromise(() => Promise.reject(new Error('unhandled'))) },
       ],
     });
     const { cluster, leader } = await startReplicas<AnyStateMachine>(machine);
-    expect(leader.warnings).toEqual(['the invoked actor careless failed: unhandled']);
+    expect(leader.warnings).toEqual([]);
     const { follower } = await restartAll(cluster);
     expect(follower.actor.getSnapshot().context).toEqual({ output: 1, error: 'Error: handled' });
     expect(starts).toBe(1);
@@ -161,24 +161,17 @@ describe('an invoked actor', () => {
   });
 
   const idle = fromCallback(() => {});
+  const outsider = createActor(idle);
   test.each([
-    ['cannot spawn an actor', spawnChild(idle)],
-    ['cannot spawn an actor', assign(({ spawn }) => ({ id: spawn(idle).id }))],
-    ['context.owner is an actor reference', assign(({ self }) => ({ owner: self }))],
+    ['add it to `setup({ actors })`', spawnChild(idle)],
+    ['add it to `setup({ actors })`', assign(({ spawn }) => ({ id: spawn(idle).id }))],
+    ['context.owner is a reference to an actor of another', assign({ owner: () => outsider })],
     ['has no fencing token', assign(({ self }) => getFencingToken(self))],
-    ['to another actor with a delay', sendTo('child', GO, { delay: 1 })],
+    ['out of its system with a delay', sendTo(outsider, GO, { delay: 1 })],
   ])('an event is rejected with "%s"', async (text, actions) => {
     const config = { invoke: { id: 'child', src: idle }, on: { go: { actions } } };
     const { cluster, follower } = await startReplicas(createMachine(config as object));
     await expect(cluster.await(commit(follower.actor, GO))).rejects.toThrow(text);
-  });
-
-  const named = createMachine({ invoke: { src: idle, systemId: 'mailer' } });
-  test.each<[string, AnyStateMachine]>([
-    ['the root', named],
-    ['a child', setup({ actors: { named } }).createMachine({ invoke: { src: 'named' } })],
-  ])('with a systemId in %s is refused at the start', (_, machine) => {
-    expect(String(new SimulatedReplicas(machine).start('a').errors)).toContain('systemId mailer');
   });
 });
 
@@ -291,8 +284,8 @@ describe('a stored state', () => {
     ['omits the context', ({ value }: StoredState) => ({ value })],
     ['is async', async (stored: StoredState) => stored],
   ])('is kept and reported if `migrate` %s', (_, migrate) => {
-    const text = JSON.stringify({ version: 'old', value: 'off', context: {}, history: {} });
-    expect(() => restore(first, text, migrate as unknown as Migrate)).toThrow(/must return.*kept/);
+    const stored = { version: 'old', value: 'off', context: {} };
+    expect(() => restoreActor(first, stored, migrate as unknown as Migrate)).toThrow(/must return.*kept/);
   });
 
   test('is migrated, and gets the timers and the invoked actors of its new states', async () => {

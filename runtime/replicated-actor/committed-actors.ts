@@ -1,0 +1,298 @@
+/**
+ * Shows the committed state of an actor system on a member. Each descendant of the replicated actor is
+ * an XState actor in the application's own system, which holds the committed snapshot and passes its
+ * events to the cluster. An update takes time in proportion to the actors that have changed.
+ */
+import {
+  type AnyActorLogic,
+  type AnyActorRef,
+  type AnyActorScope,
+  type AnyEventObject,
+  type AnyMachineSnapshot,
+  type AnyStateMachine,
+  createActor,
+} from 'xstate';
+import { diffTables, EMPTY_TABLE } from '../../machines/cluster/member/actor-table.ts';
+import type { ActorChange, ActorState } from '../../protocol/cluster/replicated-actor.ts';
+import type { ActorKeys } from './actor-keys.ts';
+import { type ActorSnapshot, isMachineState, linkSnapshot } from './actor-node.ts';
+import { isOfKind, type Migrate, type RestoredActor, restoreActor } from './migration.ts';
+import { findLogic, ROOT_KEY, type StoredActor } from './stored-machine.ts';
+import { parseStored, type StoredRef } from './stored-value.ts';
+
+/** It is recognised by identity, so an application's event may have the same type. */
+export const UPDATED = { type: 'replication.updated' };
+
+/** True for the event with which XState tells a parent of a child's end. The leader has sent its own. */
+export const isEcho = (event: AnyEventObject): boolean =>
+  /^xstate\.(done|error)\.actor\./.test(event?.type) && 'actorId' in event;
+
+const STOPPED = { status: 'stopped', output: undefined, error: undefined } as const;
+
+export interface CommittedActor extends RestoredActor {
+  readonly key: number;
+  readonly logic: AnyActorLogic;
+  readonly bytes: number;
+  /** True if the log does not have the actor in this form. */
+  readonly isMigrated: boolean;
+}
+
+interface View {
+  committed: CommittedActor;
+  readonly parent: View | undefined;
+  readonly scope: AnyActorScope;
+  snapshot: ActorSnapshot;
+  children: Record<string, AnyActorRef>;
+  hasEnded?: boolean;
+}
+
+interface Options {
+  readonly machine: AnyStateMachine;
+  readonly migrate: Migrate | undefined;
+  /** The scope of the replicated actor. */
+  readonly scope: AnyActorScope;
+  readonly keys: ActorKeys;
+  readonly submit: (key: number, event: AnyEventObject) => void;
+}
+
+export class CommittedActors {
+  readonly #options: Options;
+  readonly #views = new Map<number, View>();
+  #state: Pick<ActorState, 'text' | 'actors'> = { text: null };
+  /** The last states of removed actors, which only their entries carry. */
+  readonly #lastTexts = new Map<number, string>();
+  /** The actors that have ended, whose listeners are kept until the commit's effects have run. */
+  readonly #ending = new Map<number, View>();
+
+  constructor(options: Options) {
+    this.#options = options;
+    options.keys.set(options.scope.self, ROOT_KEY);
+  }
+
+  find(key: number): AnyActorRef | undefined {
+    return this.#findView(key)?.scope.self;
+  }
+
+  /** A parent precedes its children. */
+  list(): CommittedActor[] {
+    return [...this.#views.values()]
+      .map(({ committed }) => committed)
+      .sort((a, b) => a.key - b.key);
+  }
+
+  emit(key: number, event: AnyEventObject): void {
+    this.#findView(key)?.scope.emit(event);
+  }
+
+  recordEntry(changes: readonly ActorChange[]): void {
+    for (const { key, text, isRemoved } of changes)
+      if (isRemoved && text !== undefined) this.#lastTexts.set(key, text);
+  }
+
+  /**
+   * Shows a later state, except for the ends of actors, which `finish` shows.
+   *
+   * @returns The root's snapshot, if it has changed.
+   * @throws An error for the user if this member cannot run the state. Nothing has changed then.
+   */
+  update(state: ActorState): AnyMachineSnapshot | undefined {
+    const { restored, removed } = this.#restoreChanges(state);
+    this.#state = state;
+    const changed = new Set<View>();
+    const relisted = new Set<View>();
+    const relist = ({ parent, scope: { self } }: View, isListed: boolean) => {
+      if (!parent || isListed === (parent.children[self.id] === self)) return;
+      // XState also copies the list of children whenever it changes.
+      if (!relisted.has(parent)) parent.children = { ...parent.children };
+      relisted.add(parent);
+      if (isListed) parent.children[self.id] = self;
+      else delete parent.children[self.id];
+    };
+    for (const key of removed) {
+      const view = this.#views.get(key);
+      if (!view) continue;
+      this.#views.delete(key);
+      this.#ending.set(key, view);
+      relist(view, false);
+      const last = this.#restoreLast(view.committed, this.#lastTexts.get(key));
+      if (last) view.committed = last;
+      if (last) changed.add(view);
+    }
+    const created = new Set<View>();
+    for (const committed of restored.values()) {
+      const known = this.#views.get(committed.key);
+      const view = known ?? this.#createView(committed);
+      if (!known) created.add(view);
+      view.committed = committed;
+      changed.add(view);
+      relist(view, !committed.stored.isUnlisted);
+    }
+    for (const key of this.#lastTexts.keys())
+      if (!this.#views.has(key)) this.#lastTexts.delete(key);
+    for (const view of changed) {
+      const { committed, children, snapshot } = view;
+      const linked = linkSnapshot(committed.snapshot, this.#resolve, children, snapshot);
+      // A new actor needed its snapshot before the actors that this refers to existed.
+      view.snapshot = created.has(view) ? Object.assign(snapshot, linked) : linked;
+    }
+    for (const view of relisted.difference(changed))
+      if (isMachineState(view.snapshot))
+        view.snapshot = { ...view.snapshot, children: view.children };
+    const updated = changed.union(relisted);
+    for (const view of created) if (view.parent) this.#publish(view, () => view.scope.self.start());
+    // The subscribers of a parent see its children's new snapshots.
+    for (const view of [...updated.difference(created)].sort(
+      (a, b) => b.committed.key - a.committed.key,
+    ))
+      if (view.parent) this.#publish(view, () => view.scope.self.send(UPDATED));
+    const root = this.#views.get(ROOT_KEY);
+    return root && updated.has(root) && isMachineState(root.snapshot) ? root.snapshot : undefined;
+  }
+
+  /** Completes the actors that have ended in the last update. */
+  finish(): void {
+    for (const view of [...this.#ending.values()].reverse()) this.#end(view);
+  }
+
+  /** Stops all references, because the member stops. */
+  close(): void {
+    this.finish();
+    for (const { parent, scope } of [...this.#views.values()].reverse())
+      parent?.scope.stopChild(scope.self);
+  }
+
+  #findView(key: number): View | undefined {
+    return this.#views.get(key) ?? this.#ending.get(key);
+  }
+
+  #publish(view: View, show: () => void): void {
+    if (view.snapshot.status === 'active') show();
+    else this.#ending.set(view.committed.key, view);
+  }
+
+  #end(view: View): void {
+    const { parent, scope, snapshot, committed } = view;
+    this.#ending.delete(committed.key);
+    if (view.hasEnded) return;
+    view.hasEnded = true;
+    if (snapshot.status === 'active') parent?.scope.stopChild(scope.self);
+    else if (scope.self.getSnapshot() === snapshot) scope.self.start();
+    else scope.self.send(UPDATED);
+  }
+
+  #listChanges({ text, actors = EMPTY_TABLE }: ActorState): ActorChange[] {
+    if (text === null) return diffTables(this.#state.actors ?? EMPTY_TABLE, actors);
+    return text === this.#state.text ? [] : [{ key: ROOT_KEY, text }];
+  }
+
+  #restoreChanges(state: ActorState) {
+    const { machine, migrate } = this.#options;
+    const restored = new Map<number, CommittedActor>();
+    const removed: number[] = [];
+    const isLegacy = state.text !== null;
+    for (const { key, text } of this.#listChanges(state)) {
+      if (text === undefined) {
+        removed.push(key);
+        continue;
+      }
+      const stored: StoredActor = isLegacy ? JSON.parse(text) : parseStored(text);
+      const { parent: parentKey, id, src, isInvoked } = stored;
+      const parent =
+        parentKey === undefined
+          ? undefined
+          : (restored.get(parentKey) ?? this.#views.get(parentKey)?.committed);
+      const logic = key === ROOT_KEY ? machine : parent && findLogic(parent.logic, src);
+      if (logic && isOfKind(logic, stored)) {
+        const actor = restoreActor(logic, stored, migrate);
+        const isMigrated = isLegacy || actor.stored !== stored;
+        restored.set(key, { ...actor, key, logic, bytes: Buffer.byteLength(text), isMigrated });
+      } else if (parent && !isInvoked)
+        // An invoked actor is dropped instead, with its descendants, like the `invoke` that started it.
+        throw new Error(
+          `the machine has no logic ${src} for the stored actor ${id}. The state is kept. Add that logic to \`setup({ actors })\` again`,
+        );
+    }
+    if (!restored.has(ROOT_KEY) && !this.#views.has(ROOT_KEY))
+      throw new Error(
+        'an earlier release has dropped the actors from this store; start this member with an empty directory',
+      );
+    return { restored, removed };
+  }
+
+  #restoreLast(committed: CommittedActor, text: string | undefined): CommittedActor | undefined {
+    try {
+      const { logic } = committed;
+      const last = text && restoreActor(logic, parseStored(text), this.#options.migrate);
+      return last ? { ...committed, ...last } : undefined;
+    } catch {
+      // The actor is gone, so a state that this member cannot show does not keep it from running.
+      return undefined;
+    }
+  }
+
+  readonly #resolve = ({ key, id }: StoredRef): AnyActorRef => {
+    const known = this.find(key);
+    if (known) return known;
+    const ref = createActor(
+      this.#createLogic(
+        key,
+        undefined,
+        () => STOPPED,
+        () => {},
+      ),
+      { id },
+    );
+    this.#options.keys.set(ref, key);
+    return ref;
+  };
+
+  #createView(committed: CommittedActor): View {
+    const { key, logic, stored } = committed;
+    const { scope, keys } = this.#options;
+    const parent = stored.parent === undefined ? undefined : this.#views.get(stored.parent);
+    const view = { committed, parent, scope, snapshot: { ...committed.snapshot }, children: {} };
+    this.#views.set(key, view);
+    if (!parent) return view;
+    const { id = '', src = '', systemId } = stored;
+    const holder = systemId === undefined ? undefined : scope.system.get(systemId);
+    const predecessor = holder && this.#ending.get(keys.get(holder) ?? ROOT_KEY);
+    if (predecessor) this.#end(predecessor);
+    const onCreated = (own: AnyActorScope) => {
+      view.scope = own;
+    };
+    const ref = createActor(
+      this.#createLogic(key, logic, () => view.snapshot, onCreated),
+      {
+        parent: parent.scope.self,
+        id,
+        src,
+        ...(systemId !== undefined && !scope.system.get(systemId) && { systemId }),
+      },
+    );
+    keys.set(ref, key);
+    return view;
+  }
+
+  #createLogic(
+    key: number,
+    logic: AnyActorLogic | undefined,
+    read: () => ActorSnapshot,
+    onCreated: (scope: AnyActorScope) => void,
+  ): AnyActorLogic {
+    return {
+      // Inspectors draw the statechart from these two.
+      ...(logic && 'root' in logic && { config: logic.config, root: logic.root }),
+      getInitialSnapshot: (scope) => {
+        onCreated(scope);
+        return read();
+      },
+      transition: (snapshot, event) => {
+        if (event === UPDATED) return read();
+        if (event.type === 'xstate.stop') return { ...snapshot, ...STOPPED };
+        this.#options.submit(key, event);
+        return snapshot;
+      },
+      getPersistedSnapshot: ({ status }) => ({ ...STOPPED, status }),
+    };
+  }
+}

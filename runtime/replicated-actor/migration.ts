@@ -1,0 +1,98 @@
+/** Resolves a stored actor against this member's logic, and migrates it if it does not fit. */
+import type {
+  AnyActorLogic,
+  AnyMachineSnapshot,
+  AnyStateMachine,
+  MachineContext,
+  Snapshot,
+  StateValue,
+} from 'xstate';
+import { messageOf } from '../../protocol/error-message.ts';
+import { isRecord } from '../../protocol/json.ts';
+import { isMachine, kindOf, listNodes, type StoredActor } from './stored-machine.ts';
+
+/** The stored state of a replicated machine, as `migrate` receives it. */
+export interface StoredState {
+  /** The `version` of the machine that has written the state. */
+  readonly version?: string | undefined;
+  readonly value: StateValue;
+  readonly context: MachineContext;
+}
+
+export type Migrate = (stored: StoredState) => Pick<StoredState, 'value' | 'context'>;
+
+export interface RestoredActor {
+  /** The argument of `restoreActor` itself, unless it was migrated. */
+  readonly stored: StoredActor;
+  /** It has no children, and its references are not linked. */
+  readonly snapshot: Snapshot<unknown>;
+}
+
+/** A history state that remembers a state which no longer exists takes its default again. */
+const resolveHistory = ({ root }: AnyStateMachine, { history = {} }: StoredActor) =>
+  Object.fromEntries(
+    Object.entries(history).flatMap(([id, ids]) => {
+      const nodes = listNodes(root).filter((node) => ids.includes(node.id));
+      return nodes.length === ids.length ? [[id, nodes]] : [];
+    }),
+  );
+
+const resolve = (machine: AnyStateMachine, stored: StoredActor): RestoredActor => {
+  const { value = {}, context, status = 'active', output, error } = stored;
+  const historyValue = resolveHistory(machine, stored);
+  const snapshot: AnyMachineSnapshot = machine.resolveState({
+    value,
+    context,
+    status,
+    output,
+    error,
+    historyValue,
+  });
+  return { stored, snapshot };
+};
+
+const resolveOrMigrate = (machine: AnyStateMachine, stored: StoredActor, migrate?: Migrate) => {
+  const { version, value = {}, context = {} } = stored;
+  try {
+    if (version === machine.version) return resolve(machine, stored);
+    throw new Error(`its version is ${version}, but that of the machine is ${machine.version}`);
+  } catch (error) {
+    if (!migrate) throw error;
+    const migrated = migrate({ version, value, context });
+    // Otherwise the old context would be committed under the new version.
+    if (migrated?.value === undefined || !isRecord(migrated.context))
+      throw new Error('`migrate` must return `{ value, context }`, and cannot be async');
+    return resolve(machine, { ...stored, value: migrated.value, context: migrated.context });
+  }
+};
+
+/** False if the actor was stored by another kind of logic, such as a promise instead of a machine. */
+export const isOfKind = (logic: AnyActorLogic, stored: StoredActor): boolean => {
+  if (stored.value !== undefined) return kindOf(logic) === 'machine';
+  if (stored.snapshot) return kindOf(logic) === 'reducer';
+  return stored.status !== undefined || kindOf(logic) === 'effect';
+};
+
+/** @throws An error for the user if neither the logic nor `migrate` can resolve the state. */
+export const restoreActor = (
+  logic: AnyActorLogic,
+  stored: StoredActor,
+  migrate?: Migrate,
+): RestoredActor => {
+  const { status = 'active', output, error, input, value } = stored;
+  if (!isMachine(logic) || value === undefined) {
+    // `status` decides which of the other properties are set.
+    const snapshot = { ...(stored.snapshot ?? { input }), status, output, error };
+    return { stored, snapshot: snapshot as Snapshot<unknown> };
+  }
+  try {
+    return resolveOrMigrate(logic, stored, migrate);
+  } catch (cause) {
+    throw new Error(
+      `the machine ${logic.id} cannot resolve the stored state ${JSON.stringify(value)}: ` +
+        `${messageOf(cause)}. The state is kept. Start the machine that has written it, or ` +
+        `${migrate ? 'correct `migrate`' : 'pass `migrate` to `replicate`'}`,
+      { cause },
+    );
+  }
+};
