@@ -9,7 +9,9 @@ const listChildMachines = (machine: AnyStateMachine): AnyStateMachine[] =>
     ...listNodes(machine.root).flatMap(({ invoke }) =>
       invoke.map(({ src }) => findLogic(machine, String(src))),
     ),
-  ].filter((logic) => logic !== undefined).filter(isMachine);
+  ]
+    .filter((logic) => logic !== undefined)
+    .filter(isMachine);
 
 /**
  * Returns the machine's `version`, followed by those of the machines that it can start, as in

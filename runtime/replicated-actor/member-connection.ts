@@ -54,8 +54,9 @@ export interface Connection extends Pick<MemberNode, 'send' | 'stepDown'> {
   close(): void;
 }
 
-const isActorCommit = (command: Command): command is Extract<MemberCommand, { kind: 'actor.commit' }> =>
-  command.kind === 'actor.commit';
+const isActorCommit = (
+  command: Command,
+): command is Extract<MemberCommand, { kind: 'actor.commit' }> => command.kind === 'actor.commit';
 
 const isUpgraded = ({ getSnapshot }: MemberNode): boolean => {
   const roster = readRosterView(memberStateMachine, getSnapshot);
@@ -85,7 +86,8 @@ export const connect = (
       listeners.onReport(event.from, { version: event.version, canRun: event.canRun });
     if (event.type === 'membership.left') listeners.onReport(event.peer, undefined);
     if (event.type !== 'replica.committed' && event.type !== 'replica.restored') return;
-    if (event.type === 'replica.committed' && isActorCommit(event.command)) listeners.onEntry(event.command.changes ?? []);
+    if (event.type === 'replica.committed' && isActorCommit(event.command))
+      listeners.onEntry(event.command.changes ?? []);
     const replica = node && readReplica(node.getSnapshot);
     const { actor }: Partial<MemberState> = replica?.state ?? {};
     // Until then, the state may be older than one that this member showed before its restart.

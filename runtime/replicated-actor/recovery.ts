@@ -7,12 +7,14 @@
  * error instead of voting.
  */
 import { replayStoredLog } from '../../machines/cluster/consensus/stored-log.ts';
+import { listActors } from '../../machines/cluster/member/actor-table.ts';
 import { memberStateMachine } from '../../machines/cluster/member/state-machine.ts';
 import type { Stored } from '../../machines/cluster/member/stored-state.ts';
 import type { StateMachine } from '../../machines/cluster/state-machine.ts';
 import { createClusterName, parseClusterRank } from '../../protocol/cluster/cluster-name.ts';
 import type { Voter } from '../../protocol/cluster/log-commands.ts';
 import type { MemberState } from '../../protocol/cluster/member-commands.ts';
+import type { ActorState } from '../../protocol/cluster/replicated-actor.ts';
 import type { Snapshot } from '../../protocol/cluster/stored-log.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { withStoppedStore } from '../store/stopped-store.ts';
@@ -29,6 +31,15 @@ export interface ActorRecovery {
   /** The id of the new cluster, if one was founded. */
   readonly recovered?: { readonly cluster: string };
 }
+
+/** Returns the root, with its descendants if it has any. Their references stay in the stored form. */
+const listState = ({ actors }: ActorState): unknown => {
+  const [root, ...descendants] = listActors(actors).map(({ key, text }) => ({
+    key,
+    ...JSON.parse(text),
+  }));
+  return { ...root, ...(descendants.length > 0 && { descendants }) };
+};
 
 const buildFoundingStore = (stored: Stored, last: Snapshot<MemberState>, self: Voter) => {
   const generation = parseClusterRank(stored.group?.group ?? '').generation + 1;
@@ -66,7 +77,7 @@ export const recoverActor = (data: string, { founds = false } = {}): Promise<Act
       lastIndex: last.index,
       voters: voters.map((voter) => voter.node),
       revision: actor.revision,
-      state: JSON.parse(actor.text),
+      state: actor.text === null ? listState(actor) : JSON.parse(actor.text),
     };
     if (!founds) return summary;
     if (node === undefined)

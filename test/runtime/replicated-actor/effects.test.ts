@@ -18,13 +18,13 @@ import {
   type FencingToken,
   getFencingToken,
 } from '../../../runtime/replicated-actor/fencing-token.ts';
-import { commit, readCurrent } from '../../../runtime/replicated-actor/replicate.ts';
 import {
   type Migrate,
   restoreActor,
   type StoredState,
 } from '../../../runtime/replicated-actor/migration.ts';
-import { IDS, SimulatedReplicas, startReplicas } from './simulated-replicas.ts';
+import { commit, readCurrent } from '../../../runtime/replicated-actor/replicate.ts';
+import { IDS, type SimulatedReplicas, startReplicas } from './simulated-replicas.ts';
 
 const GO = { type: 'go' };
 
@@ -285,7 +285,9 @@ describe('a stored state', () => {
     ['is async', async (stored: StoredState) => stored],
   ])('is kept and reported if `migrate` %s', (_, migrate) => {
     const stored = { version: 'old', value: 'off', context: {} };
-    expect(() => restoreActor(first, stored, migrate as unknown as Migrate)).toThrow(/must return.*kept/);
+    expect(() => restoreActor(first, stored, migrate as unknown as Migrate)).toThrow(
+      /must return.*kept/,
+    );
   });
 
   test('is migrated, and gets the timers and the invoked actors of its new states', async () => {

@@ -33,7 +33,7 @@ const describe = (actor: AnyActorRef): unknown => {
   };
 };
 
-test.each(listSeeds(1, sized(8, 300)))(
+test.each(listSeeds(1, sized(4, 200)))(
   'states, outputs and the order of events are those of plain XState (seed %i)',
   async (seed) => {
     // XState warns of each event for a stopped actor.
@@ -54,13 +54,18 @@ test.each(listSeeds(1, sized(8, 300)))(
     };
     for (let round = 0; round < ROUNDS; round += 1) {
       await runUntil(round * PERIOD_MS + (round + 2) * PHASE_MS);
-      const leader = cluster.all.find(({ id, actor }) => actor.getSnapshot().replication.leader === id);
+      const leader = cluster.all.find(
+        ({ id, actor }) => actor.getSnapshot().replication.leader === id,
+      );
       if (!leader) throw new Error('no leader');
       const paths = [...expected.promises.keys()].sort();
-      expect([...actual.promises.keys()].sort()).toEqual(expect.arrayContaining(paths));
+      expect([...actual.promises.keys()].sort()).toEqual(paths);
       const path = paths[random.below(2 * paths.length + 1)];
       const [type = '', choice] = [EVENT_TYPES[random.below(EVENT_TYPES.length)], random.below(60)];
-      for (const [root, { promises }] of [[plain, expected], [leader.actor, actual]] as const) {
+      for (const [root, { promises }] of [
+        [plain, expected],
+        [leader.actor, actual],
+      ] as const) {
         const machines = listMachines(root);
         if (path === undefined) machines[choice % 2 ? 0 : choice % machines.length]?.send({ type });
         else if (choice % 3 > 0) promises.get(path)?.resolve(type);

@@ -49,11 +49,6 @@ interface Args {
 const STATES = ['s0', 's1', 's2'];
 const DEPTH_MAX = 2;
 
-const nameChild = ({ context, self }: Args) => ({
-  path: `${context.path}/${context.fuel}`,
-  parent: self,
-});
-
 const sendToTarget = (
   find: (args: Args & { system: AnyActorRef['system'] }) => AnyActorRef | undefined,
   type: string,
@@ -69,6 +64,16 @@ export const drawSystem = (random: Random, world: World, depth = 0): AnyStateMac
   const drawType = () => pick(EVENT_TYPES);
   const drawDelay = () => PERIOD_MS * (1 + random.below(2));
   const isLeaf = depth === DEPTH_MAX;
+  // XState leaves the children of a failed machine running, so only a machine without any fails.
+  const canFail = isLeaf && random.below(2) === 0;
+  let sites = 0;
+  const drawInput = () => {
+    const site = sites++;
+    return ({ context, self }: Args) => ({
+      path: `${context.path}/${site}.${context.fuel}`,
+      parent: self,
+    });
+  };
   const drawChild = () => drawSystem(random, world, depth + 1);
   const promise = fromPromise<string, { path: string }>(({ input: { path }, signal }) => {
     const resolvers = Promise.withResolvers<string>();
@@ -77,10 +82,12 @@ export const drawSystem = (random: Random, world: World, depth = 0): AnyStateMac
     return resolvers.promise;
   });
   const counter = fromTransition((count: number) => count + 1, 0);
-  const actors: Record<string, AnyActorLogic> = isLeaf ? { counter } : { counter, child: drawChild() };
+  const actors: Record<string, AnyActorLogic> = isLeaf
+    ? { counter }
+    : { counter, child: drawChild() };
 
   const drawAction = (): unknown => {
-    const [type, id] = [drawType(), pick(['x', 'y'])];
+    const [type, id, input] = [drawType(), pick(['x', 'y']), drawInput()];
     const common = [
       raise({ type }),
       [cancel('later'), raise({ type }, { id: 'later', delay: drawDelay() })],
@@ -97,20 +104,24 @@ export const drawSystem = (random: Random, world: World, depth = 0): AnyStateMac
       sendToTarget(({ context }) => context.parent, type, drawDelay()),
     ];
     const downwards = [
-      [stopChild(id), spawnChild('child', { id, input: nameChild as never })],
-      assign({ kept: ({ spawn, ...args }) => spawn('child', { input: nameChild(args as never) }) }),
+      [stopChild(id), spawnChild('child', { id, input: drawInput() as never })],
+      assign({ kept: ({ spawn, ...args }) => spawn('child', { input: input(args as never) }) }),
       stopChild(id),
       stopChild(({ context }) => context['kept']),
       sendToTarget(({ self }) => self.getSnapshot()?.children?.[id], type),
       sendToTarget(({ context }) => context.kept, type),
       sendToTarget(({ context }) => context.kept, type, drawDelay()),
     ];
-    // XState leaves the children of a failed machine running, so only a leaf fails.
     const fail = assign(({ context }) => {
       if (context['fuel'] % 3 === 0) throw new RangeError(`${context['path']} has failed`);
       return {};
     });
-    return pick([...common, ...(depth > 0 ? upwards : []), ...(isLeaf ? [fail] : downwards)]);
+    return pick([
+      ...common,
+      ...(depth > 0 ? upwards : []),
+      ...(canFail ? [fail] : []),
+      ...(isLeaf ? [] : downwards),
+    ]);
   };
   const describe = ({ event }: Args) =>
     `${event.type.replace(/x:\w+$/, 'x')} ${event['output'] ?? event['snapshot']?.value ?? ''}`;
@@ -131,17 +142,18 @@ export const drawSystem = (random: Random, world: World, depth = 0): AnyStateMac
   });
   const drawInvoke = (state: string) => ({
     src: isLeaf ? promise : pick([() => promise, () => 'child', drawChild])(),
-    input: nameChild,
+    input: drawInput(),
     ...(depth === 0 && state === 's1' && { systemId: 'service' }),
     onDone: drawTransition(),
     onError: drawTransition(),
-    ...(random.below(4) === 0 && !isLeaf && { onSnapshot: { guard: isFromMachine, actions: record } }),
+    ...(random.below(4) === 0 &&
+      !isLeaf && { onSnapshot: { guard: isFromMachine, actions: record } }),
   });
   const isFromMachine = (args: Args) => guard(args) && 'value' in args.event['snapshot'];
   const drawState = (state: string) => ({
     on: Object.fromEntries(EVENT_TYPES.map((type) => [type, drawTransition()])),
     ...(random.below(2) === 0 && { after: { [drawDelay()]: drawTransition() } }),
-    ...(random.below(3) > 0 && { invoke: drawInvoke(state) }),
+    ...(random.below(3) > 0 && !canFail && { invoke: drawInvoke(state) }),
     ...(depth > 0 && random.below(4) === 0 && { entry: sendParent({ type: drawType() }) }),
   });
   const config = {
