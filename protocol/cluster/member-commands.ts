@@ -18,10 +18,10 @@ export const memberCommands = {
   ...clusterCommands,
   /**
    * Stores the `changes` of an application's replicated actor system, and `receipts` for the events
-   * that have led to them. Changes that exceed one entry are sent with `isPartial`, and take effect with
-   * the next entry of that term without it. In the format of 0.11.0, `text` has the whole state unless
-   * that is unchanged; otherwise it is null. Only the leader of `term` appends the command. It never
-   * occurs in a district, or in the cluster of a `clusterMember`.
+   * that have led to them. Changes that exceed one entry are sent with `isPartial`, and take effect
+   * with the next entry of that term without it. In the format of 0.11.0, `text` has the whole state
+   * unless that is unchanged; otherwise it is null. Only the leader of `term` appends the command. It
+   * never occurs in a district, or in the cluster of a `clusterMember`.
    */
   'actor.commit': Type.Object({
     term: count,

@@ -123,9 +123,11 @@ export class ActorSystem {
     this.tree = new ActorTree(serial, createExtension(keys));
     this.host = createActor(INERT, { clock, inspect: (event) => this.#inspect(event) });
     this.host.system.get = (systemId) => this.#findBySystemId(String(systemId));
+    // The oldest supported XState lacks this method.
+    const { getAll = () => ({}) } = scope.system;
     this.host.system.getAll = () => {
       const ids = this.tree.list().flatMap(({ origin }) => origin.systemId ?? []);
-      const all = [...Object.keys(scope.system.getAll()), ...ids];
+      const all = [...Object.keys(getAll()), ...ids];
       const entries = all.map((id) => [id, this.#findBySystemId(id)]);
       return Object.fromEntries(entries.filter(([, ref]) => ref));
     };

@@ -1,6 +1,6 @@
 /**
- * Holds the actors that a leader runs, and changes them in transactions. An event either leaves all the
- * actors that it has touched in a state that can be stored, or it is undone. Both take time in
+ * Holds the actors that a leader runs, and changes them in transactions. An event either leaves all
+ * the actors that it has touched in a state that can be stored, or it is undone. Both take time in
  * proportion to those actors only.
  */
 import { ACTORS_MAX, SYSTEM_BYTES_MAX } from '../../protocol/cluster/replicated-actor.ts';

@@ -1,7 +1,7 @@
 /**
- * Shows the committed state of an actor system on a member. Each descendant of the replicated actor is
- * an XState actor in the application's own system, which holds the committed snapshot and passes its
- * events to the cluster. An update takes time in proportion to the actors that have changed.
+ * Shows the committed state of an actor system on a member. Each descendant of the replicated actor
+ * is an XState actor in the application's own system, which holds the committed snapshot and passes
+ * its events to the cluster. An update takes time in proportion to the actors that have changed.
  */
 import {
   type AnyActorLogic,

@@ -228,7 +228,7 @@ const request = <Result>(
   });
 
 /**
- * Sends an event to a replicated actor or to one of its descendants, and waits until a majority has stored its result.
+ * Sends an event to a replicated actor or a descendant, and waits until a majority has its result.
  *
  * @returns A committed snapshot that includes the event, and possibly later ones.
  * @throws {@link CommitError}, whose `outcome` says whether the event can have taken effect.
