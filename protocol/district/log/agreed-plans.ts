@@ -13,6 +13,7 @@ import {
   keyOfSetting,
   type PlanEdit,
   type PlanSetting,
+  type Schedule,
   type SignalTiming,
   type StoredSetting,
 } from './plan-settings.ts';
@@ -43,29 +44,57 @@ export const toIntersectionPlan = (
   commonCycleS: number,
 ): IntersectionPlan => ({ id, ...(cycleS !== commonCycleS && { cycleS }), ...timing });
 
+const listPlanSettings = ({ id: plan, cycleS, intersections }: ConfiguredPlan): PlanSetting[] => [
+  { kind: 'cycle', plan, value: cycleS },
+  ...intersections.map((one) => ({
+    kind: 'timing' as const,
+    plan,
+    intersection: one.id,
+    value: toSignalTiming(one, cycleS),
+  })),
+];
+
+/** Leaves room for the number of a variant in an id of 64 characters. */
+const STEM_CHARS_MAX = 56;
+
+/**
+ * A file may repeat a plan with other `hours`. A repetition that has other timings too is a plan of
+ * its own, and gets an id such as `peak#2`.
+ */
+const nameVariants = (plans: readonly ConfiguredPlan[]): readonly ConfiguredPlan[] => {
+  const taken = new Set(plans.map(({ id }) => id));
+  if (taken.size === plans.length) return plans;
+  const [names, seen] = [new Map<string, string>(), new Set<string>()];
+  const createName = (id: string): string => {
+    let name = id;
+    for (let k = 2; seen.has(id) && taken.has(name); k += 1)
+      name = `${id.slice(0, STEM_CHARS_MAX)}#${k}`;
+    seen.add(id);
+    taken.add(name);
+    return name;
+  };
+  return plans.map((plan) => {
+    const content = listPlanSettings(plan).map(canonicalJson).sort().join();
+    return { ...plan, id: names.getOrInsertComputed(content, () => createName(plan.id)) };
+  });
+};
+
 /** Lists the settings of a district or its file. One without plans or a schedule has none. */
-export const toSettings = memoise(
-  ({ plans = [], timetable, holidays = [] }: PlanFields): readonly PlanSetting[] => {
-    if (plans.length + holidays.length === 0 && !timetable) return [];
-    const schedule = {
-      plans: plans.map(({ id, hours }) => ({ id, ...(hours && { hours }) })),
-      ...(timetable && { timetable }),
-      ...(holidays.length > 0 && { holidays: [...holidays] }),
-    };
-    return [
-      ...plans.flatMap(({ id: plan, cycleS, intersections }): PlanSetting[] => [
-        { kind: 'cycle', plan, value: cycleS },
-        ...intersections.map((one) => ({
-          kind: 'timing' as const,
-          plan,
-          intersection: one.id,
-          value: toSignalTiming(one, cycleS),
-        })),
-      ]),
-      { kind: 'schedule', value: schedule },
-    ];
-  },
-);
+export const toSettings = memoise((file: PlanFields): readonly PlanSetting[] => {
+  const { timetable, holidays = [] } = file;
+  const plans = nameVariants(file.plans ?? []);
+  if (plans.length + holidays.length === 0 && !timetable) return [];
+  const schedule = {
+    plans: plans.map(({ id, hours }) => ({ id, ...(hours && { hours }) })),
+    ...(timetable && { timetable }),
+    ...(holidays.length > 0 && { holidays: [...holidays] }),
+  };
+  const distinct = new Map(plans.map((plan) => [plan.id, plan]));
+  return [
+    ...[...distinct.values()].flatMap(listPlanSettings),
+    { kind: 'schedule', value: schedule },
+  ];
+});
 
 /** The inverse of `toSettings`. Plans that the schedule does not list come last, by id. */
 export const fromSettings = memoise((settings: readonly PlanSetting[]): AgreedPlans => {
@@ -77,10 +106,11 @@ export const fromSettings = memoise((settings: readonly PlanSetting[]): AgreedPl
   const cycles = new Map(
     settings.flatMap((one) => (one.kind === 'cycle' && one.value ? [[one.plan, one.value]] : [])),
   );
-  const listed = new Map(schedule?.plans.map(({ id, hours }) => [id, hours]));
-  const ids = new Set([...listed.keys(), ...[...cycles.keys()].sort()]);
-  const plans = [...ids].flatMap((id): ConfiguredPlan[] => {
-    const [cycleS, hours] = [cycles.get(id), listed.get(id)];
+  const listed = schedule?.plans ?? [];
+  const unlisted = new Set(cycles.keys()).difference(new Set(listed.map(({ id }) => id)));
+  const entries: Schedule['plans'] = [...listed, ...[...unlisted].sort().map((id) => ({ id }))];
+  const plans = entries.flatMap(({ id, hours }): ConfiguredPlan[] => {
+    const cycleS = cycles.get(id);
     if (cycleS === undefined) return [];
     const intersections = (timings.get(id) ?? []).flatMap(({ intersection, value }) =>
       value ? toIntersectionPlan(intersection, value, cycleS) : [],

@@ -65,6 +65,16 @@ test('settings hold everything that a file says about its plans', () => {
   expect(fromSettings(toSettings(whole))).toEqual(whole);
 });
 
+test('a plan that a file repeats is one plan, unless its timings differ', () => {
+  const plans = [20, 20, 24].map((nsS, k) => ({
+    ...createPlan('peak', nsS),
+    hours: { from: `0${k}:00`, to: `0${k}:30` },
+  }));
+  const agreed = fromSettings(toSettings({ plans }));
+  expect(agreed.plans).toEqual([plans[0], plans[1], { ...plans[2], id: 'peak#2' }]);
+  expect(digestPlans(agreed)).toBe(digestPlans({ plans }));
+});
+
 describe('a load', () => {
   test('takes effect only with its last part, and then no file counts', () => {
     const { settings, ...fields } = load(file);
