@@ -1,44 +1,84 @@
-/** `greenwave history`: lists the most recent operator commands and who gave them. */
+/** `greenwave history`: lists what was changed, when and by whom, and undoes a change of timing. */
 
-import { HISTORY_MAX } from '../../protocol/cluster/audit.ts';
-import { formatStoredText } from '../../protocol/district/log/order-text.ts';
+import { Option } from 'commander';
+import { listHistoryItems } from '../../runtime/district/history/history-items.ts';
+import { undoEntry } from '../../runtime/district/history/undo-command.ts';
+import { formatDuration } from '../../runtime/durations.ts';
+import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { ClusterCommand } from '../options/cluster-command.ts';
 import { withDistrictAction } from '../options/district-action.ts';
-import { USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
+import { auditOptions } from '../options/district-connection.ts';
+import { UNKNOWN_OUTCOME, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
 import { integerInRange } from '../options/options.ts';
-import { formatHistory } from '../output/history-text.ts';
+import { formatChanges, formatHistory } from '../output/history-text.ts';
 
 interface Options {
   readonly last?: number;
+  readonly intersection?: string;
+  readonly undo?: number;
+  readonly reason?: string;
 }
 
+const parseCount = integerInRange(1, 1_000_000_000);
+
 const definition = new ClusterCommand('history', { toleratesMistakes: true })
-  .option('--last <count>', 'list only the most recent commands', integerInRange(1, HISTORY_MAX))
+  .option('--last <count>', 'list only the most recent entries', parseCount)
+  .option('--intersection <id>', 'list only what concerns this intersection')
+  .addOption(
+    new Option('--undo <number>', 'restore the plan or schedule from before this entry')
+      .argParser(parseCount)
+      .conflicts(['last', 'intersection']),
+  )
+  .addOptions(auditOptions())
   .document({
     notes: [
-      `The district keeps its last ${HISTORY_MAX} orders, plans, timetables, preemptions, ` +
-        'timing changes and acknowledgements. Older ones remain in the journals of the nodes.',
-      'The leader verifies the key and sets the time. The user is the name that the client ' +
-        'stated: the login name, or the value of `--by`.',
+      'Each entry has its number, time and author, the old and new values, and the `--reason` of ' +
+        'its command. The leader verifies the key and sets the time. The user is the name that ' +
+        'the client stated: the login name, or the value of `--by`.',
+      'Orders, calls and the leader’s decisions never displace a person’s change of timing. ' +
+        '`--undo` refuses if a value has been changed since. See docs/operate/history.md.',
     ],
     examples: [
       {
-        does: 'Set the timetable as user ann, then list the last command',
-        run: 'greenwave timetable --from-file --by ann\ngreenwave history --last 1',
-        prints: 'committed as entry 45 after 12 ms\n…ann…plans revert to their configured hours…',
+        does: 'Change an offset as user ann, then list the last entry',
+        run: 'greenwave plan --offset a2=25 --by ann --reason "new bus stop"\ngreenwave history --last 1',
+        prints: '…ann…a2…offset: … → 25\n  reason: new bus stop',
       },
     ],
-    exits: { 0: 'the history was printed', 2: USAGE_OR_DISTRICT_ERROR },
+    exits: {
+      0: 'the history was printed, or the old values are in force',
+      2: USAGE_OR_DISTRICT_ERROR,
+      5: UNKNOWN_OUTCOME,
+    },
   });
 
 export const historyCommand = withDistrictAction(
   definition,
-  async ({ district, read }, options: Options) => {
-    const { result, finish } = await read(
-      (session) => (session.state().history ?? []).slice(-(options.last ?? HISTORY_MAX)),
+  async ({ district, read, run }, { undo: number, reason, ...selection }: Options) => {
+    if (number !== undefined) {
+      const { result, finish } = await run({
+        needsHistory: true,
+        prepare: (session) => undoEntry(session, number, reason),
+      });
+      const { index, commitMs = 0, changes } = result;
+      const outcome =
+        index === undefined
+          ? `the values from before entry ${number} are in force already`
+          : `undid entry ${number} after ${formatDuration(commitMs)}`;
+      return finish(0, result, [outcome, ...formatChanges(changes)].join('\n'));
+    }
+    const { result: history, finish } = await read(
+      (session) => {
+        const items = listHistoryItems(session.state(), selection);
+        const { intersection: id } = selection;
+        const isKnown = (one: string) =>
+          session.intersections().has(one) ||
+          items.some((item) => item.intersections.includes(one));
+        if (id === undefined || isKnown(id)) return items;
+        throw new OperatorError(`the district and its history have no intersection ${id}`);
+      },
       { needsHistory: true },
     );
-    const history = result.map((entry) => ({ ...entry, text: formatStoredText(entry.text) }));
     finish(0, { history }, formatHistory(history, district.timeZone));
   },
 );

@@ -16,7 +16,7 @@ interface Connection {
   readonly district: District;
   /** Sends a command. Unless `needs` says otherwise, this waits for a leader. */
   readonly run: <R>(
-    command: Omit<DistrictCommand<R>, 'file'> & Pick<CommandOptions, 'needs'>,
+    command: Omit<DistrictCommand<R>, 'file'> & Pick<CommandOptions, 'needs' | 'needsHistory'>,
   ) => Promise<Completion<R>>;
   /** Reads the replicated state, which needs no leader. */
   readonly read: <R>(
@@ -43,8 +43,12 @@ export const withDistrictAction = <Options>(
       const district = await command.selectDistrict(file, operands.slice(0, 1));
       const connection: Connection = {
         district,
-        run: ({ needs, ...rest }) =>
-          runInDistrict(district, { ...options, ...(needs && { needs }) }, { ...rest, file }),
+        run: ({ needs, needsHistory, ...rest }) =>
+          runInDistrict(
+            district,
+            { ...options, ...(needs && { needs }), ...(needsHistory && { needsHistory }) },
+            { ...rest, file },
+          ),
         read: (read, needs) => readDistrictState(district, { ...options, ...needs, file }, read),
       };
       await action(connection, options, ...operands);

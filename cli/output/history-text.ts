@@ -1,25 +1,35 @@
 /** Formats the output of `greenwave history`. */
 
-import {
-  formatAuthor,
-  type HistoryEntry,
-  readAudit,
-  removeControlCharacters,
-} from '../../protocol/cluster/audit.ts';
-import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
+import { removeControlCharacters } from '../../protocol/cluster/audit.ts';
+import { type ChangeRow, formatChangeRows } from '../../runtime/district/history/change-rows.ts';
+import type { HistoryItem } from '../../runtime/district/history/history-items.ts';
 import { formatTimestamp } from './orders-table.ts';
 
-export const formatHistory = (
-  history: readonly HistoryEntry[],
-  timeZone: string | undefined,
-): string => {
-  if (history.length === 0) return 'No operator commands are recorded.';
-  const head = ['time', 'by', 'command'];
-  const rows: TableRow[] = [];
-  for (const { text, by } of history) {
-    const { atMs } = readAudit(by);
-    const time = atMs === undefined ? '' : formatTimestamp(atMs, timeZone);
-    rows.push([time, formatAuthor(by), removeControlCharacters(text)]);
-  }
-  return formatTable(head, rows);
+/** An entry may change every signal of eight plans. `--intersection` and `--json` show the rest. */
+const CHANGE_LINES_MAX = 20;
+
+export const formatChanges = (changes: readonly ChangeRow[]): string[] => {
+  const lines = formatChangeRows(changes);
+  const omitted = lines.length - CHANGE_LINES_MAX;
+  return [
+    ...lines.slice(0, CHANGE_LINES_MAX),
+    ...(omitted > 0 ? [`and ${omitted} more, which history --intersection or --json lists`] : []),
+  ].map((line) => `  ${removeControlCharacters(line)}`);
 };
+
+const formatItem = (item: HistoryItem, timeZone: string | undefined): string[] => {
+  const { number, by, author, text, reason, changes } = item;
+  const time = by.atMs === undefined ? null : formatTimestamp(by.atMs, timeZone);
+  const heading = [number, time, `${author}: ${removeControlCharacters(text)}`];
+  return [
+    heading.filter((part) => part !== null).join('  '),
+    ...formatChanges(changes),
+    ...(reason === null ? [] : [`  reason: ${reason}`]),
+  ];
+};
+
+export const formatHistory = (
+  items: readonly HistoryItem[],
+  timeZone: string | undefined,
+): string =>
+  items.flatMap((item) => formatItem(item, timeZone)).join('\n') || 'No commands are recorded.';

@@ -16,7 +16,9 @@ import { evaluate } from './replicated-state/apply-command.ts';
 
 /** A full history is most of the state, and few operator commands read it. */
 export const serialiseState = (state: State, { omitsHistory = false }): string =>
-  JSON.stringify(omitsHistory ? { ...state, history: undefined } : state);
+  JSON.stringify(
+    omitsHistory ? { ...state, history: undefined, earlierHistory: undefined } : state,
+  );
 
 export const districtStateMachine: StateMachine<State, Command> = {
   commands: commandSchemas,

@@ -3,13 +3,13 @@
  * field accepts any value, so that faulty audit data never causes a command to be refused; readers
  * take from it only what {@link readAudit} recognises.
  */
-import { type Static, Type } from '../schema.ts';
+import { Type } from '../schema.ts';
 
 /** Maximum length of a name in audit data. Longer names are truncated. */
 export const AUDIT_CHARS_MAX = 64;
 /** Maximum length of the reason for a command. */
 export const AUDIT_REASON_CHARS_MAX = 200;
-/** Number of commands that the replicated state keeps in its history. */
+/** Number of orders and calls that the history keeps, and of entries in one list of it. */
 export const HISTORY_MAX = 500;
 /** The name under which the unrestricted operator key appears in audit data. */
 export const MAIN_KEY_NAME = 'operator';
@@ -45,13 +45,6 @@ export const auditFields = {
     }),
   ),
 };
-
-export const historyEntrySchema = Type.Object({
-  kind: Type.String({ description: 'Kind of the command.' }),
-  text: Type.String({ description: 'Description of the command.' }),
-  by: auditSchema,
-});
-export type HistoryEntry = Static<typeof historyEntrySchema>;
 
 /** The largest time that `Date` can represent. */
 const DATE_MS_MAX = 8.64e15;

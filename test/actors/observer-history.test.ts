@@ -1,7 +1,9 @@
 /** Tests that an observer fetches the history only if it needs it. */
+
 import { expect, test } from 'vitest';
 import { decode } from '../../protocol/district/events/codec.ts';
 import { createObserverNode } from '../../runtime/district/operator/observer-node.ts';
+import { listOperatorEntries } from '../operator-entries.ts';
 import { COMMITTED, darkOrder, FaultyDistrict, replicaOf } from './faulty-district.ts';
 
 test('two observers that fetch at once get the same state, with and without its history', async () => {
@@ -18,6 +20,6 @@ test('two observers that fetch at once get the same state, with and without its 
   for (const observer of observers) observer.start();
   await town.advance(2_000);
   const [brief, whole] = observers.map((observer) => replicaOf(observer).state);
-  expect(whole?.history).toHaveLength(1);
+  expect(listOperatorEntries(whole?.history)).toHaveLength(1);
   expect(brief).toEqual({ ...whole, history: undefined });
 });

@@ -1,5 +1,7 @@
 /** Tests `order --all`, `retire` and `history` with limited keys and a stopped node, on real processes. */
+
 import { afterAll, expect, test } from 'vitest';
+import { listOperatorEntries } from '../operator-entries.ts';
 import { crossroads } from './crossroads.ts';
 import { startDistrict } from './district.ts';
 import { discoveryPort, Sandbox } from './processes.ts';
@@ -61,7 +63,7 @@ test('--all is refused or committed as a whole, waits for a stopped node, and is
     nodes: [stopped],
     endedOrders: [{ order: 'dark' }],
   });
-  expect((await operate('town.key', 'history')).json().history).toMatchObject([
+  expect(listOperatorEntries((await operate('town.key', 'history')).json().history)).toMatchObject([
     { text: 'x1, x2, x3: override set: dark for 1 h', by: { key: 'night shift', user: 'ann' } },
     { text: `retires ${absent}`, by: { key: 'operator', user: 'bob' } },
   ]);

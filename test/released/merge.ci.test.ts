@@ -2,12 +2,14 @@
  * Checks that a store of an earlier release, which may have neither a history nor the features of
  * its members, is handed over whole in a merge.
  */
+
 import { expect, test } from 'vitest';
 import { operatorPlanOf } from '../../machines/district/commands/plan-ids.ts';
 import { replayLog } from '../../machines/district/replicated-state/log-replay.ts';
 import { intersectionsOf } from '../../protocol/district/log/roster.ts';
 import { readDistrict } from '../../runtime/district/files/district-file.ts';
 import { createSimulation } from '../../simulation/district/simulation.ts';
+import { listOperatorEntries } from '../operator-entries.ts';
 import { expectMerged, wait } from '../simulation/scenarios/merges.ts';
 import { RELEASES, releasedFile } from './releases.ts';
 import { readStore, unpackStores } from './stores.ts';
@@ -32,7 +34,7 @@ test.each(RELEASES)(
     expect(intersectionsOf(merged)).toEqual(intersectionsOf(base.state));
     expect(operatorPlanOf(merged)).toEqual(operatorPlanOf(base.state));
     expect(merged.orders).toEqual(base.state.orders);
-    expect(merged.history).toEqual(base.state.history);
+    expect(listOperatorEntries(merged.history)).toMatchObject(base.state.history ?? []);
     expect(merged.merges).toMatchObject({ conflicts: [], disputes: [] });
   },
 );

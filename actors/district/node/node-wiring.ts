@@ -11,6 +11,7 @@ import { digestOf } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { BusEvent } from '../../../protocol/district/events/event.ts';
 import type { Message } from '../../../protocol/district/events/messages.ts';
+import type { AppendRequest } from '../../../protocol/district/events/requests.ts';
 import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import type { TimestampedEvent } from '../../bus/bus.ts';
 import type { Trace } from '../../bus/causality.ts';
@@ -22,6 +23,7 @@ import { noSensors, sensorsActor } from '../io/sensors.ts';
 import type { NodeBus } from '../node-bus.ts';
 import { HostTime } from '../time/host-time.ts';
 import { MajorityClock } from '../time/majority-clock.ts';
+import { stampOwnCommand } from '../wire/command-audit.ts';
 import { createWireHooks, DISTRICT_PROTOCOL } from '../wire/wire-hooks.ts';
 import { createNodeInput } from './node-input.ts';
 import type { NodeOptions } from './node-types.ts';
@@ -50,6 +52,9 @@ export interface NodeWiring extends NodeBus, Pick<Wiring, 'supervisor' | 'send'>
 export const knowsOfRetirement = (stateOf: GetSnapshot): boolean =>
   stateOf('merge')?.context.isRetired === true;
 
+const isAppendRequest = (event: TimestampedEvent): event is TimestampedEvent & AppendRequest =>
+  event.type === 'replica.request';
+
 export const createNodeWiring = (
   options: ResolvedNodeOptions,
   machines: NodeMachines,
@@ -64,6 +69,13 @@ export const createNodeWiring = (
     receiver === 'storage' || VERIFIED_MACHINES.includes(receiver)
       ? (verifiedEvents.get(event) ?? event)
       : event;
+  const stamp = (event: TimestampedEvent) => {
+    if (!isAppendRequest(event)) return event;
+    const command = stampOwnCommand(event.command, () => majorityClock.read().wallMs);
+    return command === event.command ? event : { ...event, command };
+  };
+  const filter = (receiver: string, event: TimestampedEvent) =>
+    stamp(cabinet?.verifier ? verify(receiver, event) : event);
   const writeJournal = (line: JournalLine) => options.journal?.(line);
   const input = createNodeInput(options, cabinet);
   const stateOf: GetSnapshot = (name) => cluster.getSnapshot(name);
@@ -96,7 +108,7 @@ export const createNodeWiring = (
       deliver: publishAs('wire'),
     }),
     clockReader: hostTime,
-    filter: cabinet?.verifier && verify,
+    filter,
     trace,
     logError: (message) => writeJournal({ t: wall(), node: id, kind: 'error', message }),
   });

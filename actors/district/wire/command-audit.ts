@@ -26,3 +26,9 @@ export const stampCommand = (command: Command, { author, atMs }: Receipt): Comma
     by: { ...stated, ...readReason(command.by), ...readSignature(command.by), ...key, atMs },
   };
 };
+
+/** Gives the time to a change of plans that no person has asked for, because no machine has a wall clock. */
+export const stampOwnCommand = (command: Command, readWallMs: () => number): Command =>
+  (command.kind === 'plan.adopt' || command.kind === 'plans.load') && !('by' in command)
+    ? { ...command, atMs: readWallMs() }
+    : command;

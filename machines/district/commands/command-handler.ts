@@ -1,6 +1,10 @@
 /** What a module in this folder states about each of its commands. */
-import type { Decoded, DecodedKind } from '../../../protocol/district/log/decoded-command.ts';
-import type { State } from '../../../protocol/district/log/log-commands.ts';
+import type {
+  Decoded,
+  DecodedCommand,
+  DecodedKind,
+} from '../../../protocol/district/log/decoded-command.ts';
+import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import type { Target } from '../../../protocol/district/log/registers.ts';
 import { descriptionOf, intersectionsOf } from '../../../protocol/district/log/roster.ts';
 import type { KnownTarget } from '../registers/register-values.ts';
@@ -43,3 +47,9 @@ export const validateIntersection = (
   const ids = intersectionsOf(state).map(({ id }) => id);
   return [`no intersection ${intersection} in this district; it has ${ids.sort().join(', ')}`];
 };
+
+/** A valid command, with the states before and after it. */
+export interface Transition extends StateChange {
+  readonly command: Command;
+  readonly decoded: DecodedCommand;
+}

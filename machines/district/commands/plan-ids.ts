@@ -7,7 +7,8 @@ import type { Plan } from '../../../protocol/district/plan.ts';
 /** Matches the suffix that a leader appends to its plan ids: its term and a sequence number. */
 const LEADER_SUFFIX = /(^|\.)(t\d+\.\d+)$/;
 
-export const suffixOf = ({ id }: Plan): string | undefined => LEADER_SUFFIX.exec(id)?.[2];
+export const suffixOf = ({ id }: Pick<Plan, 'id'>): string | undefined =>
+  LEADER_SUFFIX.exec(id)?.[2];
 
 export const appendSuffix = (name: string, suffix: string): string =>
   `${name}.${suffix}`.slice(-64);
@@ -41,25 +42,29 @@ export const markPlanReleased = (plan: Plan): Plan => ({
  * True if an operator has switched back to automatic plan selection and no leader has selected
  * another plan since.
  */
-export const isPlanReleased = (plan: Plan): boolean => suffixOf(plan) === RELEASED_SUFFIX;
+export const isPlanReleased = (plan: Pick<Plan, 'id'>): boolean =>
+  suffixOf(plan) === RELEASED_SUFFIX;
 
 /**
  * True if the plan is subject to automatic selection, so that the leader may replace it when the
  * traffic or the time of day changes.
  */
-export const isAutomaticPlan = (plan: Plan): boolean => suffixOf(plan) !== undefined;
+export const isAutomaticPlan = (plan: Pick<Plan, 'id'>): boolean => suffixOf(plan) !== undefined;
 
 /**
  * Returns a plan's id without the term and sequence number that the leader appended. If the result
  * would be empty, returns the string "plan".
  */
-export const planNameOf = ({ id }: Plan): string => id.replace(LEADER_SUFFIX, '') || 'plan';
+export const planNameOf = ({ id }: Pick<Plan, 'id'>): string =>
+  id.replace(LEADER_SUFFIX, '') || 'plan';
+
+const CORRIDOR_PREFIX = /^corridor:/;
 
 /**
  * True if the active plan belongs to a corridor through several districts. Such a plan expires
  * unless it is renewed.
  */
-export const hasCorridorPlan = ({ plan }: State): boolean => /^corridor:/.test(plan?.id ?? '');
+export const hasCorridorPlan = ({ plan }: State): boolean => CORRIDOR_PREFIX.test(plan?.id ?? '');
 
 /** The name of a plan that a leader computed from measured flows. */
 export const MEASURED_NAME = 'measured';
@@ -73,6 +78,9 @@ export const STRETCHING_NAME = `${MEASURED_NAME}.timetables`;
 /** True for a plan of that name, and for a plan that an operator derived from it. */
 export const allowsStretching = ({ id }: Plan): boolean => id.startsWith(STRETCHING_NAME);
 
-/** The plan that an operator selected. A control centre renews a corridor plan by itself. */
+/** True if an operator selected the plan. A control centre renews a corridor plan by itself. */
+export const isManualPlan = (plan: Pick<Plan, 'id'>): boolean =>
+  !isAutomaticPlan(plan) && !CORRIDOR_PREFIX.test(plan.id);
+
 export const operatorPlanOf = (state: State): Plan | undefined =>
-  state.plan && !isAutomaticPlan(state.plan) && !hasCorridorPlan(state) ? planOf(state) : undefined;
+  state.plan && isManualPlan(state.plan) ? planOf(state) : undefined;

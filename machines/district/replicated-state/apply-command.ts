@@ -4,9 +4,7 @@
  * any node.
  */
 
-import { HISTORY_MAX, readAudit } from '../../../protocol/cluster/audit.ts';
 import type { Emitted, InboundMessage } from '../../../protocol/district/events/event.ts';
-import { formatStoredCommand } from '../../../protocol/district/log/command-traits.ts';
 import {
   type DecodedCommand,
   decodeCommand,
@@ -14,9 +12,11 @@ import {
 import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import { createInitialState } from '../../cluster/commands/cluster-commands.ts';
 import { isRefusal, memoiseApply, type Refusal } from '../../cluster/state-machine.ts';
+import type { Transition } from '../commands/command-handler.ts';
 import { handlerOf } from '../commands/handler-table.ts';
+import { recordInHistory } from '../history/recording.ts';
 import { mergeIntoState } from '../merge/outcome/merged-state.ts';
-import { recordInRegisters, type Transition } from './register-writes.ts';
+import { recordInRegisters } from './register-writes.ts';
 
 export const initialState = createInitialState<State>;
 
@@ -27,25 +27,8 @@ const runHandler = (state: State, command: DecodedCommand): State | Refusal => {
   return problems.length > 0 ? { problems } : handler.apply(state, command);
 };
 
-/** Maximum length of the description of a command. */
-const TEXT_CHARS_MAX = 300;
-
-/**
- * Keeps the most recent operator commands and their authors in the replicated state, where they
- * survive log compaction. No decision depends on the history. Transit priority is omitted, because
- * buses would displace all other commands within hours.
- */
-const recordInHistory = (state: State, command: Command): State => {
-  if (!('by' in command) || command.kind === 'priority.call') return state;
-  const text = formatStoredCommand(command).slice(0, TEXT_CHARS_MAX);
-  // Stored states and the previous release record this kind, and not the decoded one.
-  const kind = 'acknowledges' in command ? 'alarm.acknowledge' : command.kind;
-  const earlier = (state.history ?? []).slice(1 - HISTORY_MAX);
-  return { ...state, history: [...earlier, { kind, text, by: readAudit(command.by) }] };
-};
-
 const record = (transition: Transition): State =>
-  recordInHistory(recordInRegisters(transition), transition.command);
+  recordInHistory({ ...transition, after: recordInRegisters(transition) });
 
 /** The `apply` of the district's state machine. */
 export const evaluate = memoiseApply<State, Command>((state, command) => {

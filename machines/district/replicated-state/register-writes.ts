@@ -5,15 +5,13 @@
 
 import { requestIdOf } from '../../../protocol/cluster/log-commands.ts';
 import { omit } from '../../../protocol/collections.ts';
-import type { DecodedCommand } from '../../../protocol/district/log/decoded-command.ts';
 import {
-  type Command,
   PREEMPTIONS_MAX,
   type Registers,
   type State,
 } from '../../../protocol/district/log/log-commands.ts';
 import { MERGE_SUBJECT } from '../../../protocol/district/log/merge-record.ts';
-import type { StateChange } from '../commands/command-handler.ts';
+import type { Transition } from '../commands/command-handler.ts';
 import { handlerOf } from '../commands/handler-table.ts';
 import { isEndedBy, setsAnyOf } from '../commands/overrides.ts';
 import { REGISTERS } from '../commands/register-table.ts';
@@ -29,12 +27,6 @@ import {
   type Value,
 } from '../registers/register-values.ts';
 import { beginRegisters, mayKeepRegisters, suspendRegisters } from './register-upgrade.ts';
-
-/** A valid command, with the states before and after it. */
-export interface Transition extends StateChange {
-  readonly command: Command;
-  readonly decoded: DecodedCommand;
-}
 
 const listTargets = ({ decoded, before, after }: Transition): KnownTarget[] =>
   decoded.kind === 'merge.record'

@@ -1,6 +1,6 @@
 /** Adds to the cluster's messages about merges those that transfer a district's state. */
 
-import { HISTORY_MAX, historyEntrySchema } from '../../cluster/audit.ts';
+import { HISTORY_MAX } from '../../cluster/audit.ts';
 import { MEMBERS_MAX, nameSchema } from '../../cluster/log-commands.ts';
 import {
   mergeMessages as cluster,
@@ -15,6 +15,7 @@ import {
   required,
 } from '../../cluster/message-definition.ts';
 import { count, Type } from '../../schema.ts';
+import { historyEntrySchema } from '../log/history.ts';
 import { commandRecordSchema, mergedMemberSchema } from '../log/log-commands.ts';
 import { followsSchema } from '../log/merge-record.ts';
 

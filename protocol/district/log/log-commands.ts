@@ -3,7 +3,7 @@
  * (`protocol/cluster/log-commands.ts`).
  */
 
-import { auditFields, HISTORY_MAX, historyEntrySchema } from '../../cluster/audit.ts';
+import { auditFields } from '../../cluster/audit.ts';
 import { idSchema } from '../../cluster/id.ts';
 import {
   type CommandSchemas,
@@ -25,6 +25,7 @@ import { describeCycle, planSchema } from '../plan.ts';
 import { timetableSchema } from '../plan-timetable.ts';
 import type { CommandDefinition, OverloadedDefinition } from './command-definition.ts';
 import { freeIntersectionsSchema, planOf } from './free-plans.ts';
+import { historyFields } from './history.ts';
 import {
   changeIdSchema,
   changeoverSchema,
@@ -47,6 +48,7 @@ import {
 } from './order-text.ts';
 import {
   formatSettingNames,
+  leaderTimeField,
   PLAN_SET_FEATURE,
   planEditSchema,
   planLoadFields,
@@ -303,6 +305,7 @@ export const commandTable = {
       free: Type.Optional(freeIntersectionsSchema),
       basedOn: Type.Optional(digest),
       forS: Type.Optional(planDurationSchema),
+      ...leaderTimeField,
       ...auditFields,
     }),
     signature: 'operator',
@@ -744,12 +747,7 @@ export const stateSchema = Type.Object(
     suspendedRegisters: Type.Optional(suspendedRegistersSchema),
     merges: Type.Optional(mergesSchema),
     actor: Type.Optional(actorStateSchema),
-    history: Type.Optional(
-      Type.Array(historyEntrySchema, {
-        maxItems: HISTORY_MAX,
-        description: 'The most recent operator commands and their authors, oldest first.',
-      }),
-    ),
+    ...historyFields,
   },
   { title: 'Replicated state' },
 );

@@ -5,12 +5,13 @@
  * A record is a `merge.record` entry, or a `merge.step` (`./preempt-clear.ts`).
  */
 
-import { HISTORY_MAX, historyEntrySchema } from '../../cluster/audit.ts';
+import { HISTORY_MAX } from '../../cluster/audit.ts';
 import { idSchema } from '../../cluster/id.ts';
 import { CLUSTERS_MAX, directionSchema, mergeFields } from '../../cluster/log-commands.ts';
 import { stateTransferVersionSchema } from '../../cluster/merge-messages.ts';
 import { type Static, Type } from '../../schema.ts';
 import { GROUPS_MAX, intersectionSchema } from '../district.ts';
+import { historyEntrySchema } from './history.ts';
 
 /** The subject of the alarm `mergeConflict`, which `greenwave acknowledge` takes. */
 export const MERGE_SUBJECT = 'merge';

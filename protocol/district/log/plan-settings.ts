@@ -15,7 +15,7 @@ const digest = Type.String({ pattern: '^[0-9a-f]{16}$' });
 const { id: planId, cycleS, intersections } = planSchema.properties;
 const { id: intersectionId, ...timingFields } = intersections.items.properties;
 
-const signalTimingSchema = Type.Object(
+export const signalTimingSchema = Type.Object(
   { ...timingFields, cycleS },
   {
     additionalProperties: false,
@@ -25,7 +25,7 @@ const signalTimingSchema = Type.Object(
 );
 export type SignalTiming = Static<typeof signalTimingSchema>;
 
-const scheduleSchema = Type.Object(
+export const scheduleSchema = Type.Object(
   {
     plans: Type.Array(Type.Object({ id: planId, hours: configuredPlanSchema.properties.hours }), {
       description: 'The plans in the order of the district file, which selects the default plan.',
@@ -79,10 +79,20 @@ const fileIntersections = Type.Array(idSchema, {
   description: 'The intersections of the file, all of which a default plan must time.',
 });
 
+export const leaderTimeField = {
+  atMs: Type.Optional(
+    Type.Number({
+      minimum: 0,
+      description: 'The time of a command without `by`, for the history.',
+    }),
+  ),
+};
+
 export const planLoadFields = {
   digest,
   part: count,
   isLast: Type.Boolean(),
+  ...leaderTimeField,
   settings: Type.Array(planSettingSchema),
   intersections: Type.Optional(fileIntersections),
 };

@@ -277,7 +277,7 @@ class JoinedObserver implements Observer {
     const startMs = performance.now();
     const { user } = this.#options;
     const stated = 'by' in command ? command.by : user !== undefined && { user };
-    const audit = stated && { by: { ...stated, ...readReason(this.#options) } };
+    const audit = stated && { by: { ...readReason(this.#options), ...stated } };
     const submitted = new Promise<CommandOutcome>((resolve) =>
       this.node.submit({ ...command, ...audit }, resolve),
     );

@@ -1,5 +1,5 @@
 /** The timing sheet of a district as data, from which the CLI and the web UI make their tables. */
-import { isAutomaticPlan, planNameOf } from '../../../machines/district/commands/plan-ids.ts';
+import { isManualPlan, planNameOf } from '../../../machines/district/commands/plan-ids.ts';
 import { planFromProgram } from '../../../machines/signals/signal-control/stages/splits.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Control, NumberedIntersection } from '../../../protocol/district/district.ts';
@@ -123,7 +123,7 @@ export const buildTimingSheet = (source: SheetSource): TimingSheet => {
   return {
     district: source.name,
     timeZone,
-    running: running ? { plan: planNameOf(running), isManual: !isAutomaticPlan(running) } : null,
+    running: running ? { plan: planNameOf(running), isManual: isManualPlan(running) } : null,
     schedule: listScheduleRows(source),
     holidays,
     signals: source.intersections.map(buildSignal),

@@ -2,11 +2,13 @@
  * Gives orders over NATS to a district of real processes while the operator's link fails or clock
  * is wrong, and between releases. Each exit code must agree with the district's history.
  */
+
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { HistoryEntry } from '../../../protocol/cluster/audit.ts';
+import type { HistoryEntry } from '../../../protocol/district/log/history.ts';
 import { withAmberFlash } from '../../cabinet/amber-flash.ts';
+import { listOperatorEntries } from '../../operator-entries.ts';
 import { nextPort } from '../../ports.ts';
 import { sized } from '../../size.ts';
 import { crossroads } from '../crossroads.ts';
@@ -34,7 +36,7 @@ const greenwave = async (args: readonly string[], options?: LaunchOptions, url =
   return { code, stderr: process.stderr, json: () => JSON.parse(process.stdout) };
 };
 const readHistory = async (): Promise<HistoryEntry[]> =>
-  (await greenwave(['history'])).json().history;
+  listOperatorEntries((await greenwave(['history'])).json().history);
 
 /** Opens a link that drops all bytes for `forMs`, from the moment that `trigger` says. */
 const openFailingLink = async (trigger: 'nonce' | 'order' | 'commit', forMs: number) => {

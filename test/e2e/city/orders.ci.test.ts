@@ -11,6 +11,7 @@ import {
   createKeys,
   createLimitedKey,
 } from '../../../runtime/district/keys/administration/shared-key-creation.ts';
+import { listOperatorEntries } from '../../operator-entries.ts';
 import { crossroads } from '../crossroads.ts';
 import { type RunningDistrict, startDistrict } from '../district.ts';
 import { discoveryPort, type Process, Sandbox } from '../processes.ts';
@@ -86,7 +87,9 @@ describe.skipIf(!isAvailable)('from the control centre', () => {
       expect(answer).toEqual({ refusal: 'replayed command: its nonce has already been used' });
     }
     expect((await greenwave('order', run.file)).json()).toEqual({ orders: [] });
-    expect((await greenwave('history', run.file)).json().history).toMatchObject([
+    expect(
+      listOperatorEntries((await greenwave('history', run.file)).json().history),
+    ).toMatchObject([
       { kind: 'order.give', by: { user: 'ann', via: 'nats', signer: 'operator', key: 'city' } },
       { kind: 'order.end', by: { via: 'nats', signer: 'operator' } },
     ]);

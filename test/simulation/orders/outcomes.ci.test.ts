@@ -1,7 +1,9 @@
 /** Tests that a command's outcome is true, and that orders reach nodes that were absent. */
+
 import { expect, test } from 'vitest';
 import { ORDER_CHECK_MS } from '../../../machines/district/description/startup-setup.ts';
 import { buildAcknowledgementRecord } from '../../../protocol/district/log/preempt-clear.ts';
+import { listOperatorEntries } from '../../operator-entries.ts';
 import { startDistrict } from './order-district.ts';
 
 test('a command that times out while the disks stall has an unknown outcome, and is committed once', async () => {
@@ -17,7 +19,7 @@ test('a command that times out while the disks stall has an unknown outcome, and
   for (const id of followers) city.slow(id, 1);
   await pass(90_000);
   expect(state().orders).toMatchObject([{ order: 'dark' }]);
-  expect(state().history).toHaveLength(1);
+  expect(listOperatorEntries(state().history)).toHaveLength(1);
 });
 
 test('a command is refused if no leader was ever known to send it to', async () => {
@@ -141,7 +143,7 @@ test('the history records the author, ignores a key that the client claims, and 
       kind: 'order.give',
       intersection,
       order: 'fixed',
-      by: { user: 'ann\u001b[2J', key: 'operator' },
+      by: { user: 'ann\u001b[2J', key: 'operator', reason: 'works' },
     },
     node,
   );
@@ -149,11 +151,11 @@ test('the history records the author, ignores a key that the client claims, and 
   await cutPower(city.ids, 1_000);
   await pass(10_000);
   const atMs = expect.any(Number);
-  expect(state().history).toEqual([
+  expect(listOperatorEntries(state().history)).toMatchObject([
     {
       kind: 'order.give',
       text: `${intersection}: override set: fixed-time control`,
-      by: { user: 'ann [2J', atMs },
+      by: { user: 'ann [2J', atMs, reason: 'works' },
     },
     {
       kind: 'alarm.acknowledge',
@@ -161,4 +163,6 @@ test('the history records the author, ignores a key that the client claims, and 
       by: { user: 'bob', via: 'rsmp', atMs },
     },
   ]);
+  expect(JSON.stringify(state().history)).not.toContain('"key"');
+  expect(state().history?.[0]).toMatchObject({ isAutomatic: true, by: { atMs } });
 });

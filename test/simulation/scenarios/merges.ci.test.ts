@@ -135,7 +135,7 @@ test('of two orders that exclude each other, one is reported until an operator a
   await give(city, 'n2', { ...dark('x1'), order: 'stage', of: 'ns' });
   const { orders, history } = await expectMerged(city);
   expect(orders).toMatchObject([{ order: 'dark' }]);
-  expect(history?.at(-1)).toMatchObject({
+  expect(history?.findLast(({ isAutomatic }) => !isAutomatic)).toMatchObject({
     kind: 'merge.conflict',
     by: { atMs: expect.any(Number) },
   });

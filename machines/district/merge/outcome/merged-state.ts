@@ -7,11 +7,10 @@
  * alarm. Only a flash or dark override stays in force, at a cabinet that already followed it.
  */
 
-import { HISTORY_MAX, type HistoryEntry, readAudit } from '../../../../protocol/cluster/audit.ts';
+import { readAudit } from '../../../../protocol/cluster/audit.ts';
 import { MEMBERS_MAX } from '../../../../protocol/cluster/log-commands.ts';
 import { byNode, isRetired, isVacant } from '../../../../protocol/cluster/roster.ts';
 import type { Timing } from '../../../../protocol/cluster/timing.ts';
-import { canonicalJson } from '../../../../protocol/digest.ts';
 import {
   type Command,
   commandSchema,
@@ -31,6 +30,7 @@ import { putOrderInForce, stopsSignals } from '../../commands/overrides.ts';
 import { withUnplanned } from '../../commands/plans.ts';
 import { REGISTERS } from '../../commands/register-table.ts';
 import { putRetirementInForce } from '../../commands/roster.ts';
+import { mergeHistory } from '../../history/merging.ts';
 import type { Problems, Register } from '../../registers/register-definition.ts';
 import {
   groupByRegister,
@@ -90,30 +90,6 @@ const addMember = (state: State, { serves, ...member }: MergedMember): State => 
   const isNamed = intersection && nodesOf(intersection).includes(member.node);
   if (!isNamed || isPresent || isRetired(state, member)) return state;
   return { ...state, members: [...others, { ...member, intersection }].sort(byNode) };
-};
-
-/** Returns the entries of `theirs` that the history lacks. */
-export const listNewHistory = ({ history = [] }: State, theirs: readonly HistoryEntry[] = []) => {
-  const known = new Set(history.map(canonicalJson));
-  return theirs.filter((entry) => !known.has(canonicalJson(entry)));
-};
-
-const withHistory = (
-  state: State,
-  { history, atMs }: MergeCommand,
-  conflicts: readonly string[],
-): State => {
-  const added = listNewHistory(state, history);
-  if (added.length + conflicts.length === 0) return state;
-  const timeOf = ({ by }: HistoryEntry) => readAudit(by).atMs ?? Number.MAX_SAFE_INTEGER;
-  const both = [...(state.history ?? []), ...added];
-  const ordered = added.length > 0 ? both.sort((a, b) => timeOf(a) - timeOf(b)) : both;
-  const reports = conflicts.map((text) => ({
-    kind: 'merge.conflict',
-    text,
-    by: readAudit({ atMs }),
-  }));
-  return { ...state, history: [...ordered, ...reports].slice(-HISTORY_MAX) };
 };
 
 /**
@@ -203,12 +179,10 @@ export const mergeIntoState = (before: State, command: MergeCommand): State | Pr
     ...registers.conflicts.filter((one) => !keys.has(registerKeyOf(one))),
     ...found,
   ];
+  const by = readAudit({ atMs: command.atMs });
+  const reports = found.map(({ text }) => ({ kind: 'merge.conflict', text, by }));
   return {
-    ...withHistory(
-      state,
-      command,
-      found.map(({ text }) => text),
-    ),
+    ...mergeHistory(state, command.history, reports),
     registers: {
       ...registers,
       records: toRecords(values.filter((value) => !isFile(value))),

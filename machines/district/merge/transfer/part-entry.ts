@@ -6,6 +6,7 @@ import type { StateTransferVersion } from '../../../../protocol/cluster/merge-me
 import { isVacant } from '../../../../protocol/cluster/roster.ts';
 import type { State } from '../../../../protocol/district/log/log-commands.ts';
 import { listFileValues, toDescription, toFileValue } from '../../commands/file-values.ts';
+import { listNewHistory } from '../../history/merging.ts';
 import {
   isFile,
   listNewValues,
@@ -14,7 +15,7 @@ import {
   toValues,
   type Value,
 } from '../../registers/register-values.ts';
-import { listNewHistory, type MergeCommand } from '../outcome/merged-state.ts';
+import type { MergeCommand } from '../outcome/merged-state.ts';
 import { vacateIfOutdated } from './outdated-members.ts';
 import type { Part } from './state-transfer.ts';
 

@@ -4,9 +4,10 @@
  * so that no message limits the size of a district.
  */
 
-import type { HistoryEntry } from '../../../../protocol/cluster/audit.ts';
+import { HISTORY_MAX } from '../../../../protocol/cluster/audit.ts';
 import type { StateTransferVersion } from '../../../../protocol/cluster/merge-messages.ts';
 import { digestOf } from '../../../../protocol/digest.ts';
+import { type HistoryEntry, listHistory } from '../../../../protocol/district/log/history.ts';
 import type {
   CommandRecord,
   MergedMember,
@@ -18,6 +19,7 @@ import { weighRoster } from '../../../cluster/merge/merge-direction.ts';
 import { listFileValues } from '../../commands/file-values.ts';
 import { mergesOf } from '../../commands/merge-records.ts';
 import { identifyOrder, isTimed, toOrder, withSuspended } from '../../commands/overrides.ts';
+import { splitEntry } from '../../history/merging.ts';
 import { keyOf, type StoredCountdowns } from '../../orders/countdowns.ts';
 import { hasEnded, toRecords, toValues, type Value } from '../../registers/register-values.ts';
 import { inheritValues } from '../../replicated-state/register-upgrade.ts';
@@ -132,7 +134,7 @@ export const buildParts = (source: Source, { countdowns }: PartOptions): Part[] 
   let chars = 0;
   const makeRoom = (item: unknown): Part => {
     const { length } = JSON.stringify(item);
-    if (chars > 0 && chars + length > PART_CHARS) {
+    if ((chars > 0 && chars + length > PART_CHARS) || current.history.length === HISTORY_MAX) {
       parts.push(current);
       [current, chars] = [{ records: [], roster: [], history: [] }, 0];
     }
@@ -142,6 +144,6 @@ export const buildParts = (source: Source, { countdowns }: PartOptions): Part[] 
   for (const record of toRecords(withRemainders(values, state, countdowns)))
     makeRoom(record).records.push(record);
   for (const member of listRoster(state)) makeRoom(member).roster.push(member);
-  for (const entry of state.history ?? []) makeRoom(entry).history.push(entry);
+  for (const entry of listHistory(state).flatMap(splitEntry)) makeRoom(entry).history.push(entry);
   return [...parts, current];
 };

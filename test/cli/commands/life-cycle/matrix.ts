@@ -7,6 +7,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { readAudit } from '../../../../protocol/cluster/audit.ts';
+import { listOperatorEntries } from '../../../operator-entries.ts';
 import { CHART_STATES, type ChartState, type Run, VirtualDistrict } from './virtual-district.ts';
 
 /** A district, with the follower `k` whose intersection the command is about. */
@@ -355,7 +356,10 @@ export const checkInterrupts = async (fault: FaultName): Promise<void> => {
   const scene = await openFaultyScene(names, fault);
   const { town, k } = scene;
   const host = [scene.leader, k].find(town.isRunning);
-  const summarise = () => [host && town.state(host).history, town.isOutOfService(k)];
+  const summarise = () => [
+    host && listOperatorEntries(town.state(host).history),
+    town.isOutOfService(k),
+  ];
   const before = summarise();
   for (const state of CHART_STATES) {
     if (state === 'sending') {

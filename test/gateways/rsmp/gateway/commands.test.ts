@@ -1,4 +1,5 @@
 /** Tests the effect of SXL commands on the replicated state, against the text of SXL 1.2.1. */
+
 import { expect, test, vi } from 'vitest';
 import type {
   Arguments,
@@ -15,6 +16,7 @@ import { PriorityRequests } from '../../../../gateways/rsmp/gateway/priority-req
 import { UncertainOutcomeError } from '../../../../gateways/rsmp/session/equipment.ts';
 import { createAdoptCommand } from '../../../../protocol/district/log/free-plans.ts';
 import { OperatorError, UnknownOutcomeError } from '../../../../runtime/files/operator-error.ts';
+import { listOperatorEntries } from '../../../operator-entries.ts';
 import { names } from '../sample-equipment.ts';
 import { district, SampleSite } from './sample-site.ts';
 
@@ -109,7 +111,9 @@ test('the history names the supervisor of each override, plan, timetable and pre
     'preempt.clear',
     'timetable.set',
   ];
-  expect(site.state.history).toMatchObject(kinds.map((kind) => ({ kind, by })));
+  expect(listOperatorEntries(site.state.history)).toMatchObject(
+    kinds.map((kind) => ({ kind, by })),
+  );
 });
 
 test.each([
