@@ -123,7 +123,7 @@ export const commandGroups: Readonly<Record<string, readonly ListedCommand[]>> =
     {
       name: 'plan',
       description:
-        'Apply a signal plan to a running district, and list the intersections that use it',
+        'Print the timing sheet of a running district, change its plans, or run a plan by hand',
       import: async () => (await import('./commands/plan.ts')).planCommand,
     },
     {

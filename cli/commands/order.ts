@@ -3,7 +3,6 @@
  * control, fixed-time control, and forced sensors and inputs.
  */
 
-import { InvalidArgumentError } from 'commander';
 import type { NatsOptions } from '../../gateways/city/client/connection.ts';
 import { listCalls } from '../../protocol/district/log/calls.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
@@ -25,7 +24,7 @@ import { readInvocation } from '../options/invocation.ts';
 import { warn } from '../options/operator-command.ts';
 import { operatorOptions } from '../options/options.ts';
 import { parseOrderArguments } from '../options/order-arguments.ts';
-import { parseEndTime, parseLongDuration } from '../options/order-expiry.ts';
+import { parseDurationWithUnit, parseEndTime } from '../options/order-expiry.ts';
 import {
   formatOrderCommit,
   formatOrderEffect,
@@ -41,14 +40,6 @@ interface Options extends KeyOptions, Partial<NatsOptions> {
   readonly interface: string;
   readonly json?: true;
 }
-
-/** Whoever writes `dark --for 30` and means minutes would get greens while a crew is at work. */
-const parseDurationWithUnit = (text: string): number => {
-  const ms = parseLongDuration(text);
-  const bare = text.trim();
-  if (/[a-z]$/i.test(bare)) return ms;
-  throw new InvalidArgumentError(`It needs a unit: write ${bare}s, ${bare}m or ${bare}h.`);
-};
 
 export const orderCommand: ClusterCommand = new ClusterCommand('order', { toleratesMistakes: true })
   .usage(

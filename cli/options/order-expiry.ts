@@ -1,4 +1,4 @@
-/** Parsers for `--for` and `--until` of `greenwave order`. */
+/** Parsers for `--for` and `--until` of `greenwave order` and `greenwave plan`. */
 
 import { InvalidArgumentError } from 'commander';
 import { parseDuration } from '../../protocol/time-span.ts';
@@ -13,6 +13,14 @@ export const parseLongDuration = (text: string): number => {
     throw new InvalidArgumentError('It must be a duration such as 90s, 30m, 2h or 3d.');
   }
   return Math.round(ms);
+};
+
+/** Whoever writes `dark --for 30` and means minutes would get greens while a crew is at work. */
+export const parseDurationWithUnit = (text: string): number => {
+  const ms = parseLongDuration(text);
+  const bare = text.trim();
+  if (/[a-z]$/i.test(bare)) return ms;
+  throw new InvalidArgumentError(`It needs a unit: write ${bare}s, ${bare}m or ${bare}h.`);
 };
 
 /** Parses an end time such as `17:30` or `2026-12-24T17:30`. */

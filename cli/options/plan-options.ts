@@ -32,14 +32,14 @@ export const parseOffsets = (text: string, previous: Offsets = []): Offsets => [
 
 /**
  * Parses the value of `--split`. The last colon in each name separates the intersection from the
- * stage.
+ * phase or stage.
  */
 export const parseSplits = (text: string, previous: Splits = []): Splits => [
   ...previous,
-  ...parseNamedSeconds(text, 'INTERSECTION:STAGE=SECONDS').map(({ name, seconds }) => {
+  ...parseNamedSeconds(text, 'INTERSECTION:PHASE=SECONDS').map(({ name, seconds }) => {
     const at = name.lastIndexOf(':');
     if (at <= 0 || at === name.length - 1) {
-      throw new InvalidArgumentError(`"${name}" must have the form INTERSECTION:STAGE.`);
+      throw new InvalidArgumentError(`"${name}" must have the form INTERSECTION:PHASE.`);
     }
     return { intersection: name.slice(0, at), stage: name.slice(at + 1), splitS: seconds };
   }),

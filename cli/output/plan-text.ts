@@ -1,8 +1,11 @@
 /** Formats the results of `greenwave plan`. */
 
 import { formatUncoordinated } from '../../protocol/district/schedule-status.ts';
+import { formatTimeSpan } from '../../protocol/time-span.ts';
 import { findUnconfirmed, type PlanResult } from '../../runtime/district/operator/plan-adoption.ts';
 import type { PlanReleaseResult } from '../../runtime/district/operator/plan-change.ts';
+import type { Difference } from '../../runtime/district/operator/plan-differences.ts';
+import type { PlanProposal } from '../../runtime/district/operator/plan-proposal.ts';
 import { formatDuration } from '../../runtime/durations.ts';
 import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
 import { formatNodeTimes, formatOptionalDuration } from './node-times.ts';
@@ -24,17 +27,54 @@ export const formatPlanEffect = (result: PlanResult, id: string): string | undef
     : `${id}: received`;
 };
 
-export const formatPlanResult = (result: PlanResult): string => {
-  const { plan, nodes, unchanged } = result;
-  if (unchanged) {
+const formatValue = (value: Difference['from']): string =>
+  typeof value === 'number' ? `${value} s` : (value ?? '–');
+
+export const formatDifferences = (differences: readonly Difference[]): string =>
+  formatTable(
+    ['plan', 'intersection', 'value', 'old', 'new'],
+    differences.map(({ plan = '', intersection = '', field, from, to }) => [
+      plan,
+      intersection,
+      field,
+      formatValue(from),
+      formatValue(to),
+    ]),
+  );
+
+/** Says what a proposal changes, or why it changes nothing. */
+export const formatProposal = (
+  { changes, copy, withoutCycle }: PlanProposal,
+  differences: readonly Difference[],
+): string => {
+  if (withoutCycle !== undefined) {
     return (
-      `Nothing was committed, because no intersection runs the common cycle of ${plan}: each runs ` +
+      `Nothing was committed, because no intersection runs the common cycle of ${withoutCycle}: each runs ` +
       'free, has a cycle of its own or ignores plans. Plans are selected as before.'
     );
   }
+  if (changes.length === 0) return 'The district already has these values.';
+  const effect = copy
+    ? `These values go into the copy ${copy.id}, which runs by hand.`
+    : 'A plan has its new values whenever it runs. This does not suspend the schedule.';
+  return `${formatDifferences(differences)}\n${effect}`;
+};
+
+/** Says that a plan suspends the schedule, and until when. `resume` is the command that ends that. */
+export const formatSuspension = (
+  plan: string,
+  forS: number | undefined,
+  resume: string,
+): string => {
+  const end = forS === undefined ? 'until' : `for ${formatTimeSpan(forS * 1000)}, or until`;
+  return `${plan} runs by hand. The schedule is suspended ${end} you run: ${resume}`;
+};
+
+export const formatPlanResult = (result: PlanResult): string => {
+  const { nodes } = result;
   const pending = findUnconfirmed(result);
   const cause = result.replacedBy
-    ? `another operator has applied a different plan, ${result.replacedBy}, before this one was confirmed. Check whether it includes your change.`
+    ? `another plan, ${result.replacedBy}, took over before this one was confirmed. Check whether it includes your change.`
     : `${pending.join(', ')} did not confirm the plan.`;
   const head = ['node', 'intersection', 'received after', 'in effect after', 'first stage'];
   const rows: TableRow[] = [];
@@ -52,10 +92,13 @@ export const formatPlanResult = (result: PlanResult): string => {
     const lit = (litMs === null && reason) || formatOptionalDuration(litMs);
     rows.push([node, intersection, formatOptionalDuration(takenMs), lit, stage ?? '–']);
   }
-  return [
+  const times = [
     `  received by   ${formatNodeTimes(nodes.map(({ takenMs }) => takenMs))}`,
     `  in effect at  ${formatNodeTimes(nodes.map(({ litMs }) => litMs))}`,
     formatTable(head, rows),
+  ];
+  return [
+    ...(nodes.length > 0 ? times : []),
     ...formatUncoordinated(result.uncoordinated),
     ...(pending.length > 0 ? [`Pending: ${cause}`] : []),
   ].join('\n');

@@ -8,54 +8,45 @@ import { followsPlan } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { listScheduledPlans, resolveSchedule } from '../../protocol/district/schedule.ts';
 import { formatUncoordinated, listUncoordinated } from '../../protocol/district/schedule-status.ts';
-import { formatTimetableRows } from '../../runtime/district/operator/timetable-rows.ts';
-import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
+import { readAgreedPlans } from '../../runtime/district/operator/plan-proposal.ts';
+import { listScheduleRows } from '../../runtime/district/operator/timetable-rows.ts';
+import { formatTable } from '../../runtime/io/fitted-table.ts';
 
 /** Returns the result of `--json`, and the text. */
 export const describeTimetable = (state: State, district: District) => {
-  const scheduled = listScheduledPlans(resolveSchedule(district, state.timetable));
+  const agreed = readAgreedPlans({ state, district });
+  const scheduled = listScheduledPlans(resolveSchedule(agreed, state.timetable));
   const intersections = scheduled.length > 0 ? intersectionsOf(state) : [];
   const uncoordinated = listUncoordinated(intersections);
   const untimed = scheduled.flatMap((plan) => {
     const lacking = intersections.filter((one) => followsPlan(one) && findTimingProblem(plan, one));
     const ids = lacking.map(({ id }) => id).join(', ');
-    return lacking.length > 0
-      ? `${ids}: the plan ${plan.id} of this district file has no valid timing.`
-      : [];
+    return lacking.length > 0 ? `${ids}: the plan ${plan.id} has no valid timing.` : [];
   });
-  const operatorPlan = operatorPlanOf(state);
+  const schedule = listScheduleRows(agreed);
+  const rows = schedule.map(({ days, time, plan }) => [days, time, plan]);
   const lines = [
-    formatSchedule(state, district),
-    ...(operatorPlan
-      ? [`An operator has set the plan ${operatorPlan.id}, which takes precedence.`]
-      : []),
+    rows.length > 0
+      ? formatTable(['days', 'from', 'plan'], rows)
+      : 'The district has no schedule, which lets the leader select the plan.',
+    ...formatPrecedence(state),
     ...formatUncoordinated(uncoordinated),
     ...untimed,
   ];
   const result = {
     timetable: state.timetable ?? null,
+    schedule,
     ...(district.timetable && { fileTimetable: district.timetable }),
     ...(uncoordinated.length > 0 && { uncoordinated }),
   };
   return { result, text: lines.join('\n') };
 };
 
-const formatSchedule = (state: State, district: District): string => {
-  const timetable = state.timetable ?? district.timetable;
-  // Without its periods, a timetable leaves only the `hours` that still apply beside it.
-  const plans = resolveSchedule(district, timetable && { ...timetable, tables: [] });
-  const rows: TableRow[] = [
-    ...(timetable ? formatTimetableRows(timetable) : []),
-    ...plans.flatMap(({ id, hours }) =>
-      hours ? [[hours.days?.join(',') ?? 'daily', `${hours.from} to ${hours.to}`, id]] : [],
-    ),
+/** Returns a line if a plan that runs by hand suspends the schedule. */
+export const formatPrecedence = (state: State): string[] => {
+  const plan = operatorPlanOf(state);
+  if (!plan) return [];
+  return [
+    `The plan ${plan.id} runs by hand, and takes precedence. \`greenwave plan --automatic\` resumes the schedule.`,
   ];
-  const table = formatTable(['days', 'from', 'plan'], rows);
-  if (state.timetable) return table;
-  if (timetable)
-    return `The timetable in the leader’s district file applies. This host’s file has:\n${table}`;
-  const heading = 'The hours in the leader’s district file apply.';
-  return rows.length > 0
-    ? `${heading} This host’s file has:\n${table}`
-    : `${heading} This host’s file has none, which lets the leader select the plan.`;
 };

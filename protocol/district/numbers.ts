@@ -75,6 +75,12 @@ export const restoreLabels = (
     ...labelsOf(configured?.groups.find(({ id }) => id === group.id)),
     ...group,
   })),
+  ...(description.lanes && {
+    lanes: description.lanes.map((lane) => ({
+      ...labelsOf(configured?.lanes?.find(({ id }) => id === lane.id)),
+      ...lane,
+    })),
+  }),
 });
 
 /** Returns the intersections of a district with the labels of its file, such as `drivingSide`. */

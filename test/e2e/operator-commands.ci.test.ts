@@ -103,8 +103,8 @@ describe('greenwave preempt', () => {
       ['plan empty.json FILE', 'contains no intersections; the district has x1, x2, x3'],
       ['preempt x1 up FILE', 'unknown signal group up at x1; valid groups: NS, EW'],
       ['preempt x9 NS FILE', 'unknown intersection x9; the district has x1, x2, x3'],
-      ['plan', 'specify a plan file, a change'],
-      ['plan FILE FILE --cycle 12', 'these options apply to the active plan; remove'],
+      ['plan FILE --for 2h', '--for needs a plan file'],
+      ['plan FILE FILE --cycle 12', 'these options take only the district file; remove'],
       ['plan FILE --automatic', 'automatically: there is no operator plan to release'],
       ['plan FILE --offset x1', '"x1" must have the form INTERSECTION=SECONDS'],
       ['plan FILE --offset x9=3', 'has no intersection x9; it has x1, x2, x3'],
@@ -248,17 +248,15 @@ describe('greenwave plan', () => {
     expect(stderr).toContain('3 problems; nothing was proposed');
   });
 
-  test('warns that a plan with hours is active at all times when an operator submits it', async () => {
+  test('says that a plan of another district file suspends the schedule, whatever its hours', async () => {
     const hours = { from: '07:00', to: '09:30' };
     const district = { ...run.district, plans: [{ ...plan('early', 5), hours }] };
-    const { code, stderr } = await greenwave('plan', sandbox.file('hours.json', district));
-    expect(stderr).toBe(
-      'greenwave: early is now active at all times, not only from 07:00 to 09:30\n',
-    );
-    expect(code).toBe(0);
+    const command = sandbox.start('plan', sandbox.file('hours.json', district), run.file);
+    expect(await command.ended(80_000)).toBe(0);
+    expect(command.stdout).toContain('early runs by hand. The schedule is suspended until you run');
   });
 
-  test('modifies the active plan until it is released with --automatic', async () => {
+  test('runs a changed copy of a plan that the district does not keep, until it is released with --automatic', async () => {
     const split = await greenwave('plan', run.file, '--split', 'x1:ns=6.5', '--json');
     expect({ code: split.code, stderr: split.stderr }).toEqual({ code: 0, stderr: PROGRESS });
     expect(split.json().plan).toMatch(/\+1$/);

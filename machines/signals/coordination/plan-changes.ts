@@ -9,13 +9,13 @@
  * of actuated coordination are kept. The splits of a free intersection are maximum greens, so each
  * changes alone, and the common cycle does not affect them.
  */
-import { roundToMs } from '../../../protocol/arithmetic.ts';
+import { roundToMs, sumOf } from '../../../protocol/arithmetic.ts';
 import { stageSecondsMin } from '../../../protocol/district/check-intersection.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { IntersectionPlan, Plan } from '../../../protocol/district/plan.ts';
 import { followsPlan, isShared } from '../../../protocol/district/queries.ts';
 import { planNameOf } from '../../district/commands/plan-ids.ts';
-import { fitToCycle } from './minimum-splits.ts';
+import { fitToCycle, type TargetSplit } from './minimum-splits.ts';
 import { findCommonCycleS, rescaleOwnCycleS } from './own-cycle.ts';
 
 /** The changes to the cycle length, offsets and splits that an operator requested, in seconds. */
@@ -130,9 +130,17 @@ const applySplitChanges = (
           targets.map((one) => ({ ...one, splitS: one.minS, minS: 0 })),
           remainingS,
         )
-      : fitToCycle(targets, remainingS);
+      : fitAboveMinimums(targets, remainingS);
   return splits.map(({ stage }) => ({
     stage,
     splitS: requestedSplitOf(stage) ?? fitted.find((one) => one.stage === stage)?.splitS ?? 0,
   }));
+};
+
+/** A split at its minimum stays as it is while others can vary, instead of taking the rounding remainder. */
+const fitAboveMinimums = (targets: readonly TargetSplit[], totalS: number) => {
+  const kept = targets.filter(({ splitS, minS }) => splitS <= minS);
+  if (kept.length === targets.length) return fitToCycle(targets, totalS);
+  const varying = targets.filter((one) => !kept.includes(one));
+  return [...kept, ...fitToCycle(varying, totalS - sumOf(kept.map(({ splitS }) => splitS)))];
 };

@@ -4,6 +4,7 @@
  */
 
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
+import type { DistrictFile } from '../../../protocol/district/district.ts';
 import { JSON_LIMITS, type JsonKind } from '../../../protocol/district/file-limits.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { readFileUpTo, unreadableFileError } from '../../files/file-content.ts';
@@ -51,13 +52,13 @@ export const parseFile = (file: string, kind: JsonKind): ParsedFile => {
  */
 export const readDistrict = (file: string): District => readDistrictFile(file).district;
 
-/** Like `readDistrict`, but also returns the function that finds positions in the file. */
+/** Like `readDistrict`, but also returns the file as it is stated, and the function that finds positions in it. */
 export const readDistrictFile = (
   file: string,
-): Pick<ParsedFile, 'list'> & { district: District } => {
+): Pick<ParsedFile, 'list'> & { district: District; stated: DistrictFile } => {
   const { value, list } = parseFile(file, 'district');
   const result = checkDistrict(value);
   if (!('district' in result)) throw problemsError(file, list(result.problems), 'nothing was done');
   warnOfTimeZone(result.district, list);
-  return { district: result.district, list };
+  return { district: result.district, stated: value as DistrictFile, list };
 };

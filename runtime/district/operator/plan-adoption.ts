@@ -8,12 +8,15 @@ import { requestIdOf } from '../../../protocol/cluster/log-commands.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import { checkPlan } from '../../../protocol/district/check-intersection.ts';
 import type { Control, Group, Intersection } from '../../../protocol/district/district.ts';
+import { agreedPlansOf } from '../../../protocol/district/log/agreed-plans.ts';
+import { findUnableMembers } from '../../../protocol/district/log/features.ts';
 import { createAdoptCommand, planOf } from '../../../protocol/district/log/free-plans.ts';
 import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import { intersectionsOf } from '../../../protocol/district/log/roster.ts';
 import { type Plan, runsFree } from '../../../protocol/district/plan.ts';
 import { listUncoordinated } from '../../../protocol/district/schedule-status.ts';
 import type { SuggestedCommand } from '../../../protocol/suggested-command.ts';
+import { OperatorError } from '../../files/operator-error.ts';
 import type { Dispatch } from './command-runner.ts';
 import { listServingNodes } from './command-targets.ts';
 import type { DistrictClient } from './district-client.ts';
@@ -65,8 +68,10 @@ export interface PlanResult {
    * node has confirmed this plan, because nodes report only the id.
    */
   readonly replacedBy?: string;
-  /** Set if nothing was committed, because the change reaches no intersection. `index` is then 0. */
+  /** Set if there was nothing to commit. `index` is then 0. */
   readonly unchanged?: true;
+  /** Set if the plan runs by hand, which suspends the schedule: for `forS` seconds, if that is set. */
+  readonly byHand?: { readonly forS?: number };
 }
 
 const isConfirmed = ({ takenMs, litMs, onCall, ...node }: NodeResult): boolean =>
@@ -85,24 +90,56 @@ const isIdentical = (a: Plan | undefined, b: Plan): boolean =>
 
 type Adoption = Omit<Extract<Command, { kind: 'plan.adopt' }>, 'kind'>;
 
-/** Commits the plan, and waits until it has taken effect at all lamps that follow plans. */
+/** Runs a plan by hand, and waits until it has taken effect at all lamps that follow plans. */
 export const adoptPlan = (
   session: DistrictSession,
   adoption: Adoption,
   createError: (problems: Problems) => Error,
 ): Dispatch<PlanResult> => {
-  const { client } = session;
-  const { plan } = adoption;
-  const state = client.state();
+  const { plan, forS } = adoption;
+  const state = session.client.state();
   const knownIntersections = intersectionsOf(state);
   const problems = [
     ...checkPlan(plan, knownIntersections),
     ...checkNotEmpty(knownIntersections, plan),
-    ...checkIdIsNew(state, plan),
+    ...checkIdIsNew(state, adoption),
   ];
   if (problems.length > 0) throw createError(problems);
-  const ids = new Set(plan.intersections.map(({ id }) => id));
-  const planned = knownIntersections.filter(({ id }) => ids.has(id));
+  const dispatch = commitAndWatch(session, {
+    commands: [{ ...adoption, ...createAdoptCommand(plan) }],
+    plan,
+    ids: new Set(plan.intersections.map(({ id }) => id)),
+    findReplacement: watchReplacement(session.client, plan),
+  });
+  const byHand = forS === undefined ? {} : { forS };
+  return {
+    ...dispatch,
+    result: () => ({ ...dispatch.result(), byHand }),
+    undo: listPlanUndo(session, state.plan),
+  };
+};
+
+interface PlanCommit {
+  readonly commands: readonly Command[];
+  /** The plan that runs once the commands are committed. */
+  readonly plan: Plan;
+  /** The intersections whose timing they set in that plan. */
+  readonly ids: ReadonlySet<string>;
+  /** Returns the id of the plan that has taken its place, if any. */
+  readonly findReplacement: () => string | undefined;
+}
+
+/** Commits commands that set timings, and measures when each node has them and when its lamps do. */
+export const commitAndWatch = (
+  session: DistrictSession,
+  { commands, plan, ids, findReplacement }: PlanCommit,
+): Dispatch<PlanResult> => {
+  const { client } = session;
+  const state = client.state();
+  // A leader of the previous release could not even refuse such a command.
+  const [unable] = commands.flatMap((command) => findUnableMembers(state, command));
+  if (unable !== undefined) throw new OperatorError(unable);
+  const planned = intersectionsOf(state).filter(({ id }) => ids.has(id));
   const nodes = planned
     .flatMap((site) => listServingNodes(state, site.id).map((node) => ({ node, site })))
     .sort((a, b) => (a.node < b.node ? -1 : 1));
@@ -112,10 +149,11 @@ export const adoptPlan = (
   client.onLampStatus(({ from: node, mode, moment, stage, plan: id }) => {
     modes.set(node, mode);
     if (id !== plan.id || moment === 'asked') return;
+    // If the id stays, only the order of the reports tells the new timing from the old one.
+    if (moment === 'lit' && id === state.plan?.id && times.read('taken', node) === null) return;
     times.record(moment, node);
     if (moment === 'lit' && !firstStages.has(node)) firstStages.set(node, stage);
   });
-  const findReplacement = watchReplacement(client, plan);
   const ownCyclesS = [plan, state.plan].flatMap(
     (one) => one?.intersections.map(({ cycleS = one.cycleS }) => cycleS) ?? [],
   );
@@ -133,7 +171,7 @@ export const adoptPlan = (
     ),
     ...(runsFree(plan, site.id) && { runsFree: true }),
   });
-  const { send, readCommit } = session.prepareEntries({ ...adoption, ...createAdoptCommand(plan) });
+  const { send, readCommit } = session.prepareEntries(...commands);
   return {
     send,
     targets: [...new Set(nodes.map(({ site }) => site.id))],
@@ -155,18 +193,17 @@ export const adoptPlan = (
       const result = { plan: plan.id, ...readCommit(), nodes: nodes.map(resultOf), uncoordinated };
       return { ...result, ...(replacedBy !== undefined && { replacedBy }) };
     },
-    undo: listPlanUndo(session, state.plan),
   };
 };
 
 /** Returns the command that restores a plan. For a plan from another file, none is known. */
 export const listPlanUndo = (
-  { district }: DistrictSession,
+  session: DistrictSession,
   former: Plan | undefined,
 ): SuggestedCommand[] => {
   if (!former || isAutomaticPlan(former))
     return [{ name: 'plan', options: { '--automatic': true } }];
-  return district.plans.some(({ id }) => id === former.id)
+  return agreedPlansOf(session.state(), session.district).plans.some(({ id }) => id === former.id)
     ? [{ name: 'plan', options: { '--plan': former.id } }]
     : [];
 };
@@ -211,10 +248,12 @@ const checkNotEmpty = (knownIntersections: readonly Intersection[], { intersecti
  * Rejects a new plan that reuses the id of the active plan, because nodes distinguish plans only by
  * id.
  */
-const checkIdIsNew = (state: State, plan: Plan) => {
+const checkIdIsNew = (state: State, { plan, forS }: Adoption) => {
   const active = planOf(state);
   if (active?.id !== plan.id) return [];
   const isSame = isIdentical(active, plan);
+  // Running the active plan again changes how long it stays.
+  if (isSame && (forS !== undefined || state.planExpiry)) return [];
   const message = isSame
     ? `${plan.id} is already active`
     : `${plan.id} is the id of the active plan, which has different contents: choose another id`;

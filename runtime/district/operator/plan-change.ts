@@ -1,91 +1,81 @@
 /**
- * Derives a plan with a different cycle, offset or split from the active plan. Also restores
- * automatic plan selection by the leader.
+ * Commits an edit of the plans that `plan-proposal.ts` has computed. Also restores automatic plan
+ * selection by the leader.
  */
 
-import { isAutomaticPlan, markPlanReleased } from '../../../machines/district/commands/plan-ids.ts';
+import {
+  isAutomaticPlan,
+  markPlanReleased,
+  runsNamedPlan,
+} from '../../../machines/district/commands/plan-ids.ts';
 import { deriveFrom } from '../../../machines/district/proposals/derived-commands.ts';
 import {
-  applyPlanChanges,
-  isIneffectiveCycleChange,
-  type PlanChanges,
-} from '../../../machines/signals/coordination/plan-changes.ts';
-import type { Problem } from '../../../protocol/assert.ts';
-import { createAdoptCommand, planOf } from '../../../protocol/district/log/free-plans.ts';
-import type { State } from '../../../protocol/district/log/log-commands.ts';
-import { intersectionsOf } from '../../../protocol/district/log/roster.ts';
-import type { Plan } from '../../../protocol/district/plan.ts';
+  batchSettings,
+  type SettingChange,
+  toEdits,
+} from '../../../protocol/district/log/agreed-plans.ts';
+import { createAdoptCommand } from '../../../protocol/district/log/free-plans.ts';
 import { OperatorError } from '../../files/operator-error.ts';
-import { pluralise } from '../../pluralise.ts';
 import type { Dispatch } from './command-runner.ts';
 import type { DistrictSession } from './district-session.ts';
-import { adoptPlan, listPlanUndo, type PlanResult } from './plan-adoption.ts';
+import { readClockOffsetMs } from './order-expiry.ts';
+import { adoptPlan, commitAndWatch, listPlanUndo, type PlanResult } from './plan-adoption.ts';
+import { createPlanError, type PlanProposal, requireActivePlan } from './plan-proposal.ts';
 
 /**
  * Timeout for the leader to select a plan after the operator has restored automatic plan selection.
  */
 const SELECTION_TIMEOUT_MS = 2_000;
 
-const requireActivePlan = (state: State): Plan => {
-  const plan = planOf(state);
-  if (plan) return plan;
-  throw new OperatorError('no plan is active yet: wait a few seconds and try again');
-};
-
-/**
- * Returns the active plan with the changes applied. Throws an `OperatorError` that lists the valid
- * choices if an intersection or stage is unknown.
- */
-const buildOperatorPlan = (state: State, changes: PlanChanges): Plan => {
-  const plan = requireActivePlan(state);
-  for (const { intersection } of [...changes.offsets, ...changes.splits]) {
-    if (plan.intersections.some(({ id }) => id === intersection)) continue;
-    const choices = plan.intersections.map(({ id }) => id).join(', ');
-    throw new OperatorError(`${plan.id} has no intersection ${intersection}; it has ${choices}`);
-  }
-  for (const { intersection, stage } of changes.splits) {
-    const { splits = [] } = plan.intersections.find(({ id }) => id === intersection) ?? {};
-    if (splits.some((split) => split.stage === stage)) continue;
-    const choices = splits.map((split) => split.stage).join(', ');
-    throw new OperatorError(
-      `${plan.id} has no stage ${stage} at ${intersection}; it has ${choices}`,
-    );
-  }
-  return applyPlanChanges(plan, changes, intersectionsOf(state));
-};
-
-/**
- * Creates the error for an invalid plan change. Problems are located by intersection and stage,
- * because there is no file with line numbers.
- */
-const planChangeError = (plan: Plan, problems: readonly Problem[]): OperatorError => {
-  const lines = problems.map(({ path, message }) => {
-    const [, k, , s] = path;
-    const planned = typeof k === 'number' ? plan.intersections[k] : undefined;
-    const split = typeof s === 'number' ? planned?.splits[s] : undefined;
-    const location = [planned?.id, split?.stage].filter((part) => part !== undefined).join(' ');
-    return `  ${location === '' ? path.join('.') : location}: ${message}`;
-  });
-  return new OperatorError(
-    `the changed plan has ${pluralise(lines.length, 'problem')}; nothing was proposed:\n${lines.join('\n')}`,
-  );
-};
-
-/** Commits a changed copy of the active plan, unless the change would reach no intersection. */
-export const changePlan = async (
+/** Commits a proposal, and waits until the lamps follow whatever it changes in the running plan. */
+export const commitProposal = (
   session: DistrictSession,
-  changes: PlanChanges,
-): Promise<Dispatch<PlanResult>> => {
-  await session.client.catchUp?.();
-  const state = session.state();
-  const active = requireActivePlan(state);
-  if (isIneffectiveCycleChange(active, changes, intersectionsOf(state))) {
+  { changes, copy, undo, forS = readRemainingS(session) }: PlanProposal,
+): Dispatch<PlanResult> => {
+  if (!copy) return { ...commitSettings(session, changes), ...(undo && { undo: [undo] }) };
+  const adoption = { plan: copy, ...deriveFrom(session.state().plan), ...(forS && { forS }) };
+  return adoptPlan(session, adoption, createPlanError(copy));
+};
+
+/** A changed copy of a plan that runs for a limited time ends when that plan would have. */
+const readRemainingS = (session: DistrictSession): number | undefined => {
+  const { untilMs } = session.state().planExpiry ?? {};
+  const nowMs = Date.now() + readClockOffsetMs(session);
+  return untilMs && Math.max(1, Math.round((untilMs - nowMs) / 1000));
+};
+
+/** Commits changes of the named plans or the schedule. Each is refused if its old value is outdated. */
+export const commitSettings = (
+  session: DistrictSession,
+  changes: readonly SettingChange[],
+): Dispatch<PlanResult> => {
+  const running = requireActivePlan(session.state());
+  if (changes.length === 0) {
     const noCommit = { index: 0, term: 0, commitMs: 0, nodes: [], uncoordinated: [] };
-    return { result: () => ({ plan: active.id, ...noCommit, unchanged: true }) };
+    return { result: () => ({ plan: running.id, ...noCommit, unchanged: true }) };
   }
-  const plan = buildOperatorPlan(state, changes);
-  const adoption = { plan, ...deriveFrom(state.plan) };
-  return adoptPlan(session, adoption, (problems) => planChangeError(plan, problems));
+  const timings = changes.flatMap(({ after }) =>
+    after.kind === 'timing' && after.value && runsNamedPlan(running, after.plan)
+      ? { ...after.value, id: after.intersection }
+      : [],
+  );
+  const dispatch = commitAndWatch(session, {
+    commands: batchSettings(toEdits(changes)).map((settings) => ({ kind: 'plans.edit', settings })),
+    plan: { ...running, intersections: timings },
+    ids: new Set(timings.map(({ id }) => id)),
+    findReplacement: () => {
+      const id = session.state().plan?.id;
+      return id === running.id ? undefined : id;
+    },
+  });
+  return {
+    ...dispatch,
+    result: () => {
+      const result = dispatch.result();
+      // If the schedule has started another plan, no lamps have anything to confirm.
+      return result.replacedBy === undefined ? result : { ...result, nodes: [] };
+    },
+  };
 };
 
 /** The result of `--automatic`, as printed with `--json`. */

@@ -1,10 +1,10 @@
 /** Reads an operator's plan from a plan file or from a district file. */
 
+import { existsSync, statSync } from 'node:fs';
 import { validatePlanSchema } from '../../../protocol/district/check-district.ts';
 import { describeOversize } from '../../../protocol/district/check-sizes.ts';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
-import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { ParsedFile } from '../../files/json-text.ts';
 import { problemsError } from '../../files/json-text.ts';
 import { OperatorError } from '../../files/operator-error.ts';
@@ -14,13 +14,6 @@ export type Problems = Parameters<ParsedFile['list']>[0];
 
 export interface PlanFile {
   readonly plan: Plan;
-  /**
-   * The times of day at which the district file schedules the plan. This schedule is not included
-   * in `plan`.
-   */
-  readonly hours?: District['plans'][number]['hours'];
-  /** True if the file is a district file. */
-  readonly isDistrict: boolean;
   /** Formats the plan's validation errors with their positions in the file. */
   readonly list: ParsedFile['list'];
 }
@@ -38,7 +31,7 @@ export const readPlanFile = (file: string, options: { readonly plan?: string }):
     if ('problems' in read) throw refuse(read.problems);
     const message = describeOversize(read.plan, 'remove some intersections, or split the district');
     if (message) throw refuse([{ path: [], message }]);
-    return { plan: read.plan, list: parsed.list, isDistrict: false };
+    return { plan: read.plan, list: parsed.list };
   }
   const fileDistrict = readDistrict(file);
   const { plan: id = fileDistrict.plans[0]?.id } = options;
@@ -55,8 +48,19 @@ export const readPlanFile = (file: string, options: { readonly plan?: string }):
   }
   const list = (problems: Problems) =>
     parsed.list(problems.map((item) => ({ ...item, path: ['plans', index, ...item.path] })));
-  const { hours, ...planWithoutHours } = plan;
-  return { plan: planWithoutHours, hours, list, isDistrict: true };
+  const { hours: _, ...planWithoutHours } = plan;
+  return { plan: planWithoutHours, list };
+};
+
+/** A malformed file counts as a district file. A pipe counts as a plan, because it can be read only once. */
+export const isDistrictFile = (file: string): boolean => {
+  if (!existsSync(file) || !statSync(file).isFile()) return false;
+  try {
+    return isDistrict(parseFile(file, 'plan').value);
+  } catch (error) {
+    if (error instanceof OperatorError) return true;
+    throw error;
+  }
 };
 
 const isDistrict = (value: unknown): value is DistrictFile =>

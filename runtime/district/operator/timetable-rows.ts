@@ -32,16 +32,16 @@ interface Row extends Switch {
 }
 
 /** Parses a timetable row such as `mon-fri 07:00 rush`. */
-const parseRow = (text: string, plans: readonly string[]): Row => {
+const parseRow = (text: string, plans: readonly string[] | undefined): Row => {
   const [, days = '', time = '', plan] = /^(\S+)\s+(\S+)\s+(.+)$/.exec(text.trim()) ?? [];
   // The name of a plan may contain spaces.
-  const hasMoreWords = plan !== undefined && /\s/.test(plan) && !plans.includes(plan);
+  const hasMoreWords = plan !== undefined && /\s/.test(plan) && plans?.includes(plan) === false;
   if (plan === undefined || hasMoreWords || !new RegExp(TIME_OF_DAY_PATTERN).test(time)) {
     throw new OperatorError(
       `"${text}" is not a valid row: expected days, time and plan, such as "mon-fri 07:00 rush"`,
     );
   }
-  if (plan !== AUTOMATIC_PLAN && !plans.includes(plan)) {
+  if (plan !== AUTOMATIC_PLAN && plans && !plans.includes(plan)) {
     const choices = plans.length > 0 ? `has ${plans.join(', ')}` : 'has none';
     throw new OperatorError(`unknown plan ${plan}; the district file ${choices}`);
   }
@@ -49,12 +49,12 @@ const parseRow = (text: string, plans: readonly string[]): Row => {
   return { days: parseDays(days.toLowerCase()), minute, ...(plan !== AUTOMATIC_PLAN && { plan }) };
 };
 
-/** Builds a timetable from rows. Days with identical schedules share one day plan. */
+/** Builds a timetable from rows. Days with identical schedules share one day plan. Names are checked only against `plans`. */
 export const parseTimetable = (
   texts: readonly string[],
-  { plans }: { readonly plans: readonly Pick<Plan, 'id'>[] },
+  { plans }: { readonly plans?: readonly Pick<Plan, 'id'>[] } = {},
 ): Timetable => {
-  const ids = plans.map(({ id }) => id);
+  const ids = plans?.map(({ id }) => id);
   const rows = texts.map((text) => parseRow(text, ids));
   const byDay = DAYS.map((name, day) => {
     const dayRows = rows.filter(({ days }) => days.includes(day));

@@ -53,7 +53,7 @@ test.each([
   ['acknowledge town.json', '`greenwave acknowledge ABOUT town.json`'],
   ['call x1 none.json', 'has no intersection x1'],
   ['plan none.json town.json', 'none.json does not exist\n'],
-  ['plan town.json', 'town.json is a district file without plans'],
+  ['plan town.json town.json', 'town.json is a district file without plans'],
   ['call x9 walk town.json', 'town.json has no intersection x9; available intersections: x1, x2'],
   ['call x1 walk town.json', 'with the same TMPDIR'],
   ['preempt x1 NS --route x1:NS town.json', 'remove "x1 NS"'],

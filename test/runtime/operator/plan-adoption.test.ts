@@ -10,7 +10,8 @@ import type {
 import { DistrictReports } from '../../../runtime/district/operator/district-reports.ts';
 import { runWithClient } from '../../../runtime/district/operator/district-session.ts';
 import { adoptPlan, findUnconfirmed } from '../../../runtime/district/operator/plan-adoption.ts';
-import { changePlan } from '../../../runtime/district/operator/plan-change.ts';
+import { commitProposal } from '../../../runtime/district/operator/plan-change.ts';
+import { proposePlanChange } from '../../../runtime/district/operator/plan-proposal.ts';
 import { crossroads, plan } from '../../machines/signals/signal-control/two-stage-intersection.ts';
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] }));
@@ -109,7 +110,13 @@ test('a change of cycle under a free plan is done, and commits nothing', async (
     close: () => {},
   };
   const change = runWithClient(client, { name: 'town', intersections: [], plans: [] }, (session) =>
-    changePlan(session, { cycleS: 80, offsets: [], splits: [] }),
+    commitProposal(
+      session,
+      proposePlanChange(
+        { state: session.state(), district: session.district },
+        { cycleS: 80, offsets: [], splits: [] },
+      ),
+    ),
   );
   await vi.runAllTimersAsync();
   expect(await change).toMatchObject({ plan: night.id, unchanged: true });

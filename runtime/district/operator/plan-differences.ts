@@ -1,0 +1,90 @@
+/** Lists the old and new values of changed plans as an engineer reads them, with splits by phase. */
+
+import type { Intersection } from '../../../protocol/district/district.ts';
+import type { SettingChange } from '../../../protocol/district/log/agreed-plans.ts';
+import type {
+  PlanSetting,
+  Schedule,
+  SignalTiming,
+} from '../../../protocol/district/log/plan-settings.ts';
+import { hasNumberedPhases, listPhaseSplits } from '../../../protocol/district/phase-splits.ts';
+import { listScheduleRows } from './timetable-rows.ts';
+
+/** A time in seconds, or a text. */
+type Value = number | string;
+type Values = ReadonlyMap<string, Value>;
+
+/** One value that changes. It lacks `from` if it is added, and `to` if it is removed. */
+export interface Difference {
+  readonly plan?: string;
+  readonly intersection?: string;
+  /** Such as `cycle`, `offset`, `phase 4`, `stage ns`, `schedule mon 07:00` or `holidays`. */
+  readonly field: string;
+  readonly from?: Value;
+  readonly to?: Value;
+}
+
+export const listDifferences = (
+  changes: readonly SettingChange[],
+  descriptions: ReadonlyMap<string, Intersection>,
+): Difference[] =>
+  changes.flatMap(({ before, after }) => {
+    const compare = (byId: typeof descriptions | undefined) =>
+      compareValues(listValues(before, byId), listValues(after, byId));
+    const byPhase = compare(descriptions);
+    // Stages can change in such a way that every phase keeps its split.
+    const found = byPhase.length > 0 ? byPhase : compare(undefined);
+    const place = {
+      ...(after.kind !== 'schedule' && { plan: after.plan }),
+      ...(after.kind === 'timing' && { intersection: after.intersection }),
+    };
+    return found.map((one) => ({ ...place, ...one }));
+  });
+
+const compareValues = (before: Values, after: Values): Difference[] =>
+  [...new Set([...before.keys(), ...after.keys()])].flatMap((field) => {
+    const [from, to] = [before.get(field), after.get(field)];
+    if (from === to) return [];
+    return { field, ...(from !== undefined && { from }), ...(to !== undefined && { to }) };
+  });
+
+const listValues = (
+  setting: PlanSetting,
+  descriptions: ReadonlyMap<string, Intersection> | undefined,
+): Values => {
+  if (setting.value === undefined) return new Map();
+  if (setting.kind === 'cycle') return new Map([['cycle', setting.value]]);
+  if (setting.kind === 'schedule') return listScheduleValues(setting.value);
+  return listTimingValues(setting.value, descriptions?.get(setting.intersection));
+};
+
+const listTimingValues = (timing: SignalTiming, description: Intersection | undefined): Values => {
+  const { cycleS, offsetS, splits, free, coordinated, fixedForceOffs } = timing;
+  const values = new Map<string, Value>([
+    ['cycle', cycleS],
+    ['offset', offsetS],
+  ]);
+  if (description && hasNumberedPhases(description)) {
+    for (const one of listPhaseSplits(description, timing))
+      values.set(`phase ${one.phase}`, one.splitS);
+  } else for (const one of splits) values.set(`stage ${one.stage}`, one.splitS);
+  values.set('stage order', splits.map(({ stage }) => stage).join(', '));
+  values.set('runs free', free ? 'yes' : 'no');
+  if (coordinated) values.set('coordinated', coordinated.join(', '));
+  if (fixedForceOffs) values.set('fixed force-offs', fixedForceOffs.join(', '));
+  return values;
+};
+
+const listScheduleValues = ({ plans, timetable, holidays }: Schedule): Values => {
+  const named = plans.map(({ id, hours }) => ({
+    id,
+    cycleS: 0,
+    intersections: [],
+    ...(hours && { hours }),
+  }));
+  const rows = listScheduleRows({ plans: named, ...(timetable && { timetable }) });
+  const values = new Map(rows.map(({ days, time, plan }) => [`schedule ${days} ${time}`, plan]));
+  values.set('order of plans', plans.map(({ id }) => id).join(', '));
+  if (holidays) values.set('holidays', holidays.join(', '));
+  return values;
+};
