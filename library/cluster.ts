@@ -15,7 +15,7 @@ export { joinCluster } from '../runtime/cluster-member/join-cluster.ts';
 export { OperatorError } from '../runtime/files/operator-error.ts';
 export type { FencingToken } from '../runtime/replicated-actor/fencing-token.ts';
 export { getFencingToken } from '../runtime/replicated-actor/fencing-token.ts';
-export type { StoredState } from '../runtime/replicated-actor/migration.ts';
+export type { Migrate, StoredState } from '../runtime/replicated-actor/migration.ts';
 export { CommitError } from '../runtime/replicated-actor/outbox.ts';
 export type {
   CommitOptions,

@@ -9,6 +9,7 @@ import {
 import {
   actorChangeSchema,
   actorStateSchema,
+  causeSchema,
   faultsSchema,
   legacyTextSchema,
   receiptSchema,
@@ -32,6 +33,7 @@ export const memberCommands = {
     isPartial: Type.Optional(Type.Boolean()),
     serial: Type.Optional(count),
     faults: Type.Optional(faultsSchema),
+    causes: Type.Optional(Type.Array(causeSchema)),
     receipts: Type.Array(receiptSchema),
   }),
 } as const;

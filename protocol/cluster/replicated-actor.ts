@@ -73,6 +73,16 @@ export const actorChangeSchema = Type.Object(
 );
 export type ActorChange = Static<typeof actorChangeSchema>;
 
+export const causeSchema = Type.Object(
+  { key: count, event: Type.String() },
+  {
+    title: 'Cause',
+    description:
+      'The last event that the actor with this `key` has processed, as JSON text, for inspectors.',
+  },
+);
+export type Cause = Static<typeof causeSchema>;
+
 const actorTableSchema = Type.Array(Type.Array(Type.Object({ key: count, text: Type.String() })), {
   minItems: ACTOR_BUCKETS,
   maxItems: ACTOR_BUCKETS,

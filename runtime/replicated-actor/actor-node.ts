@@ -34,6 +34,8 @@ export interface NodeState {
   /** True while `system.get` finds it by its `systemId`. */
   readonly isRegistered: boolean;
   readonly timers: readonly Timer[];
+  /** The last event that it has received since the previous entry. */
+  readonly cause?: AnyEventObject | undefined;
   /** Its size in the stored form. */
   readonly bytes: number;
 }
@@ -100,7 +102,7 @@ export const describeMachine = (node: ActorNode, snapshot: AnyMachineSnapshot): 
   const { machine, value, context, output, historyValue } = snapshot;
   const { timers } = node.state;
   const history = Object.entries<AnyStateNode[]>(historyValue);
-  const stopped = listInvokeIds(node).filter((id) => !childOf(node, id));
+  const invokes = listActiveStates(node).flatMap(({ invoke }) => invoke);
   return {
     version: machine.version,
     value,
@@ -108,7 +110,12 @@ export const describeMachine = (node: ActorNode, snapshot: AnyMachineSnapshot): 
     output,
     history: toRecord(history.map(([id, nodes]) => [id, nodes.map((one) => one.id)])),
     timers: timers.length > 0 ? timers : undefined,
-    invoke: toRecord(stopped.map((id) => [id, { isStopped: true }])),
+    invoke: toRecord(
+      invokes.map(({ id, src }) => [
+        id,
+        { src: String(src), ...(!childOf(node, id) && { isStopped: true }) },
+      ]),
+    ),
   };
 };
 

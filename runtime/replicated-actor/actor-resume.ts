@@ -95,7 +95,8 @@ const resumeInvokes = (
     const logic = findLogic(node.logic, String(src));
     if (!logic || record?.isStopped || childOf(node, id)) return [];
     const args = { context: snapshot.context, event: INIT, self: node.ref };
-    const input = record ? record.input : typeof given === 'function' ? given(args) : given;
+    const isLegacy = record !== undefined && record.src === undefined;
+    const input = isLegacy ? record.input : typeof given === 'function' ? given(args) : given;
     const options = { parent: node.ref, id, src, input, syncSnapshot: onSnapshot !== undefined };
     const ref = createActor(logic, { ...options, ...(systemId !== undefined && { systemId }) });
     setChild(system, node, id, ref);

@@ -224,7 +224,7 @@ export class ActorSystem {
       this.#effects.push({ type: 'send', node, event });
       return;
     }
-    this.tree.update(node);
+    this.tree.update(node, { cause: event });
     if (node.mailbox.push(event) === 1 && node.state.phase === 'running') this.#drain(node);
   }
 

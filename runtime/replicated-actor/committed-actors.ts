@@ -12,16 +12,16 @@ import {
   type AnyStateMachine,
   createActor,
 } from 'xstate';
-import { diffTables, EMPTY_TABLE } from '../../machines/cluster/member/actor-table.ts';
-import type { ActorChange, ActorState } from '../../protocol/cluster/replicated-actor.ts';
+import { diffTables, EMPTY_TABLE, findText } from '../../machines/cluster/member/actor-table.ts';
+import type { ActorChange, ActorState, Cause } from '../../protocol/cluster/replicated-actor.ts';
+import type { DescribedLogic, ReplicationDetails } from '../../protocol/replication-details.ts';
+import { migrateOrigin } from './activity-migration.ts';
 import type { ActorKeys } from './actor-keys.ts';
 import { type ActorSnapshot, isMachineState, linkSnapshot } from './actor-node.ts';
 import { isOfKind, type Migrate, type RestoredActor, restoreActor } from './migration.ts';
 import { findLogic, ROOT_KEY, type StoredActor } from './stored-machine.ts';
 import { parseStored, type StoredRef } from './stored-value.ts';
-
-/** It is recognised by identity, so an application's event may have the same type. */
-export const UPDATED = { type: 'replication.updated' };
+import { createUpdate, isUpdate } from './update-events.ts';
 
 /** True for the event with which XState tells a parent of a child's end. The leader has sent its own. */
 export const isEcho = (event: AnyEventObject): boolean =>
@@ -43,6 +43,8 @@ interface View {
   readonly scope: AnyActorScope;
   snapshot: ActorSnapshot;
   children: Record<string, AnyActorRef>;
+  /** The event that brings the snapshot. */
+  event?: AnyEventObject;
   hasEnded?: boolean;
 }
 
@@ -61,6 +63,10 @@ export class CommittedActors {
   #state: Pick<ActorState, 'text' | 'actors'> = { text: null };
   /** The last states of removed actors, which only their entries carry. */
   readonly #lastTexts = new Map<number, string>();
+  /** The events that have led to the next update, by actor. */
+  readonly #causes = new Map<number, string>();
+  /** The change that this member could not restore last. */
+  #obstacle: (ActorChange & { readonly error: unknown }) | undefined;
   /** The actors that have ended, whose listeners are kept until the commit's effects have run. */
   readonly #ending = new Map<number, View>();
 
@@ -84,7 +90,25 @@ export class CommittedActors {
     this.#findView(key)?.scope.emit(event);
   }
 
-  recordEntry(changes: readonly ActorChange[]): void {
+  describe(key: number): ReplicationDetails {
+    const view = this.#views.get(key);
+    const timers = (view?.committed.stored.timers ?? [])
+      .flatMap(({ event, dueMs }) => (dueMs === undefined ? [] : { event: event.type, dueMs }))
+      .sort((a, b) => a.dueMs - b.dueMs);
+    return { timers, childCount: Object.keys(view?.children ?? {}).length };
+  }
+
+  /** Returns the event that brings an actor's next snapshot. */
+  takeUpdate(key: number): AnyEventObject {
+    const cause = this.#causes.get(key);
+    this.#causes.delete(key);
+    return createUpdate(cause);
+  }
+
+  recordEntry(changes: readonly ActorChange[], causes: readonly Cause[]): void {
+    // They would accumulate for as long as this member cannot run the state.
+    if (this.#obstacle) return;
+    for (const { key, event } of causes) this.#causes.set(key, event);
     for (const { key, text, isRemoved } of changes)
       if (isRemoved && text !== undefined) this.#lastTexts.set(key, text);
   }
@@ -139,12 +163,15 @@ export class CommittedActors {
       if (isMachineState(view.snapshot))
         view.snapshot = { ...view.snapshot, children: view.children };
     const updated = changed.union(relisted);
+    for (const view of updated) if (view.parent) view.event = this.takeUpdate(view.committed.key);
+    for (const key of this.#causes.keys()) if (key !== ROOT_KEY) this.#causes.delete(key);
     for (const view of created) if (view.parent) this.#publish(view, () => view.scope.self.start());
     // The subscribers of a parent see its children's new snapshots.
     for (const view of [...updated.difference(created)].sort(
       (a, b) => b.committed.key - a.committed.key,
     ))
-      if (view.parent) this.#publish(view, () => view.scope.self.send(UPDATED));
+      if (view.parent)
+        this.#publish(view, () => view.scope.self.send(view.event ?? createUpdate()));
     const root = this.#views.get(ROOT_KEY);
     return root && updated.has(root) && isMachineState(root.snapshot) ? root.snapshot : undefined;
   }
@@ -177,7 +204,7 @@ export class CommittedActors {
     view.hasEnded = true;
     if (snapshot.status === 'active') parent?.scope.stopChild(scope.self);
     else if (scope.self.getSnapshot() === snapshot) scope.self.start();
-    else scope.self.send(UPDATED);
+    else scope.self.send(view.event ?? createUpdate());
   }
 
   #listChanges({ text, actors = EMPTY_TABLE }: ActorState): ActorChange[] {
@@ -186,37 +213,55 @@ export class CommittedActors {
   }
 
   #restoreChanges(state: ActorState) {
-    const { machine, migrate } = this.#options;
+    const obstacle = this.#obstacle;
+    // Otherwise each commit would restore all actors up to that one again.
+    if (obstacle && (state.text ?? findText(state.actors, obstacle.key)) === obstacle.text)
+      throw obstacle.error;
     const restored = new Map<number, CommittedActor>();
     const removed: number[] = [];
-    const isLegacy = state.text !== null;
     for (const { key, text } of this.#listChanges(state)) {
       if (text === undefined) {
         removed.push(key);
         continue;
       }
-      const stored: StoredActor = isLegacy ? JSON.parse(text) : parseStored(text);
-      const { parent: parentKey, id, src, isInvoked } = stored;
-      const parent =
-        parentKey === undefined
-          ? undefined
-          : (restored.get(parentKey) ?? this.#views.get(parentKey)?.committed);
-      const logic = key === ROOT_KEY ? machine : parent && findLogic(parent.logic, src);
-      if (logic && isOfKind(logic, stored)) {
-        const actor = restoreActor(logic, stored, migrate);
-        const isMigrated = isLegacy || actor.stored !== stored;
-        restored.set(key, { ...actor, key, logic, bytes: Buffer.byteLength(text), isMigrated });
-      } else if (parent && !isInvoked)
-        // An invoked actor is dropped instead, with its descendants, like the `invoke` that started it.
-        throw new Error(
-          `the machine has no logic ${src} for the stored actor ${id}. The state is kept. Add that logic to \`setup({ actors })\` again`,
-        );
+      try {
+        const actor = this.#restore({ key, text, isLegacy: state.text !== null }, restored);
+        if (actor) restored.set(key, actor);
+      } catch (error) {
+        this.#obstacle = { key, text, error };
+        throw error;
+      }
     }
+    this.#obstacle = undefined;
     if (!restored.has(ROOT_KEY) && !this.#views.has(ROOT_KEY))
       throw new Error(
         'an earlier release has dropped the actors from this store; start this member with an empty directory',
       );
     return { restored, removed };
+  }
+
+  /** Returns undefined for an actor whose `invoke` is gone, and for its descendants. */
+  #restore(
+    { key, text, isLegacy }: { key: number; text: string; isLegacy: boolean },
+    restored: ReadonlyMap<number, CommittedActor>,
+  ): CommittedActor | undefined {
+    const { machine, migrate } = this.#options;
+    const written: StoredActor = isLegacy ? JSON.parse(text) : parseStored(text);
+    const parent =
+      written.parent === undefined
+        ? undefined
+        : (restored.get(written.parent) ?? this.#views.get(written.parent)?.committed);
+    const stored = migrateOrigin(written, parent?.invokeChanges);
+    const logic = key === ROOT_KEY ? machine : parent && findLogic(parent.logic, stored?.src);
+    if (stored && logic && isOfKind(logic, stored)) {
+      const actor = restoreActor(logic, stored, migrate);
+      const isMigrated = isLegacy || actor.stored !== written;
+      return { ...actor, key, logic, bytes: Buffer.byteLength(text), isMigrated };
+    }
+    if (!parent || written.isInvoked) return undefined;
+    throw new Error(
+      `the machine has no logic ${written.src} for the stored actor ${written.id}. The state is kept. Add that logic to \`setup({ actors })\` again`,
+    );
   }
 
   #restoreLast(committed: CommittedActor, text: string | undefined): CommittedActor | undefined {
@@ -278,8 +323,10 @@ export class CommittedActors {
     logic: AnyActorLogic | undefined,
     read: () => ActorSnapshot,
     onCreated: (scope: AnyActorScope) => void,
-  ): AnyActorLogic {
+  ): AnyActorLogic & DescribedLogic {
     return {
+      describeReplication: () => this.describe(key),
+      isCommitted: isUpdate,
       // Inspectors draw the statechart from these two.
       ...(logic && 'root' in logic && { config: logic.config, root: logic.root }),
       getInitialSnapshot: (scope) => {
@@ -287,7 +334,7 @@ export class CommittedActors {
         return read();
       },
       transition: (snapshot, event) => {
-        if (event === UPDATED) return read();
+        if (isUpdate(event)) return read();
         if (event.type === 'xstate.stop') return { ...snapshot, ...STOPPED };
         this.#options.submit(key, event);
         return snapshot;

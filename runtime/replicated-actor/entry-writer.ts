@@ -9,6 +9,7 @@ import {
 import type { ActorNode } from './actor-node.ts';
 import type { ActorSystem } from './actor-system.ts';
 import { toLegacyState } from './legacy-format.ts';
+import { CAUSES_BYTES_MAX } from './update-events.ts';
 
 const CHANGE_OVERHEAD_BYTES = 50;
 /** An entry holds the largest actor, even if escaping doubles it. */
@@ -28,6 +29,13 @@ const splitChanges = (changes: readonly ActorChange[]): ActorChange[][] => {
     bytes += size;
   }
   return parts;
+};
+
+/** Only inspectors read the causes, so they are left out where the state may fill the entry. */
+const fitCauses = (outcome: RunResult, stateBytes: number): RunResult => {
+  if (stateBytes + CAUSES_BYTES_MAX <= ENTRY_BYTES_MAX) return outcome;
+  const { causes: _, ...rest } = outcome;
+  return rest;
 };
 
 export class EntryWriter {
@@ -59,13 +67,19 @@ export class EntryWriter {
       const text = JSON.stringify(toLegacyState(system.root));
       const hasChanged = text !== this.#legacyText;
       this.#legacyText = text;
-      return [{ ...outcome, serial, ...(hasChanged && { text }) }];
+      return [
+        { ...fitCauses(outcome, 2 * Buffer.byteLength(text)), serial, ...(hasChanged && { text }) },
+      ];
     }
     const parts = splitChanges([...this.#listDropped(system), ...this.#takeChanges()]);
+    const lastBytes = (parts.at(-1) ?? []).reduce(
+      (sum, { text = '' }) => sum + 2 * Buffer.byteLength(text) + CHANGE_OVERHEAD_BYTES,
+      0,
+    );
     return parts.map((changes, k) =>
       k < parts.length - 1
         ? { text: null, changes, receipts: [], isPartial: true }
-        : { text: null, changes, serial, ...outcome },
+        : { text: null, changes, serial, ...fitCauses(outcome, lastBytes) },
     );
   }
 

@@ -35,6 +35,7 @@ import { type LocalEvent, LocalEvents } from './local-events.ts';
 import { parseEvent, QUEUE_EVENTS_MAX } from './outbox.ts';
 import { ROOT_KEY } from './stored-machine.ts';
 import { link } from './stored-value.ts';
+import { isInspected, listCauses } from './update-events.ts';
 
 const REASON_CHARS_MAX = 500;
 /** These keep the faults of an entry small, even if every character is escaped. */
@@ -132,7 +133,15 @@ export class MachineRunner {
       const changed = this.#system.tree.takeChanges();
       const outcome = { receipts, ...(faults.length > 0 && { faults }) };
       this.#changed = [...changed.keys()];
-      this.#entries = this.#writer.write(this.#system, changed, outcome);
+      const causes = listCauses(this.#changed, {
+        hasPayloads: isInspected(this.#options.scope.self),
+      });
+      for (const node of this.#changed)
+        if (node.state.cause) this.#system.tree.update(node, { cause: undefined });
+      this.#entries = this.#writer.write(this.#system, changed, {
+        ...outcome,
+        ...(causes.length > 0 && { causes }),
+      });
     }
     const [entry = { receipts: [] }] = this.#entries.splice(0, 1);
     if (entry.isPartial) this.#options.onEventQueued();

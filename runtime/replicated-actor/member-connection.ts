@@ -13,6 +13,7 @@ import {
   type ActorChange,
   type ActorState,
   type Batch,
+  type Cause,
   type VersionReport,
 } from '../../protocol/cluster/replicated-actor.ts';
 import type { VoterStatus } from '../../protocol/quorum-status.ts';
@@ -36,7 +37,7 @@ interface Listeners {
   readonly onLeading: (token: FencingToken) => void;
   readonly onFollowing: (leader: string | null) => void;
   /** Called for each committed entry, before `onCommitted`. */
-  readonly onEntry: (changes: readonly ActorChange[]) => void;
+  readonly onEntry: (changes: readonly ActorChange[], causes: readonly Cause[]) => void;
   /** Called before `onLeading`, and possibly several times for one revision. */
   readonly onCommitted: (actor: ActorState, term: number) => void;
   readonly onVoteChanged: (isVoter: boolean) => void;
@@ -87,7 +88,7 @@ export const connect = (
     if (event.type === 'membership.left') listeners.onReport(event.peer, undefined);
     if (event.type !== 'replica.committed' && event.type !== 'replica.restored') return;
     if (event.type === 'replica.committed' && isActorCommit(event.command))
-      listeners.onEntry(event.command.changes ?? []);
+      listeners.onEntry(event.command.changes ?? [], event.command.causes ?? []);
     const replica = node && readReplica(node.getSnapshot);
     const { actor }: Partial<MemberState> = replica?.state ?? {};
     // Until then, the state may be older than one that this member showed before its restart.

@@ -5,23 +5,55 @@ import type {
   AnyStateMachine,
   MachineContext,
   Snapshot,
+  SnapshotFrom,
   StateValue,
 } from 'xstate';
 import { messageOf } from '../../protocol/error-message.ts';
 import { isRecord } from '../../protocol/json.ts';
+import { type MigratedActivities, migrateActivities } from './activity-migration.ts';
 import { isMachine, kindOf, listNodes, type StoredActor } from './stored-machine.ts';
 
-/** The stored state of a replicated machine, as `migrate` receives it. */
+/** The stored state of a replicated machine or of a child machine, as `migrate` receives it. */
 export interface StoredState {
+  /** The `id` in the definition of the machine that is to run the state. */
+  readonly machine: string;
   /** The `version` of the machine that has written the state. */
   readonly version?: string | undefined;
   readonly value: StateValue;
   readonly context: MachineContext;
 }
 
-export type Migrate = (stored: StoredState) => Pick<StoredState, 'value' | 'context'>;
+declare const kept: unique symbol;
+/** Marks what `migrate` has received. Its type is unknown, so it may be returned unchecked. */
+type Kept<T> = T & { readonly [kept]: true };
 
-export interface RestoredActor {
+/** The states of a machine, and of the machines in its `setup({ actors })` down to the fourth level. */
+type MigratedState<State, Depth extends unknown[] = []> = State extends {
+  value: infer Value;
+  context: infer Context;
+  children: infer Children;
+}
+  ?
+      | {
+          readonly value: Value | Kept<StateValue>;
+          readonly context: Context | Kept<Partial<Context>>;
+        }
+      | (Depth['length'] extends 4 ? never : MigratedChild<Children[keyof Children], [...Depth, 0]>)
+  : never;
+
+/** The children of a machine without `setup` are untyped, and must not turn off the whole check. */
+type MigratedChild<Child, Depth extends unknown[]> = Child extends { getSnapshot(): infer State }
+  ? unknown extends State
+    ? never
+    : MigratedState<State, Depth>
+  : never;
+
+/** Converts the stored state of `Machine`, or of one of its child machines. */
+export type Migrate<Machine extends AnyStateMachine = AnyStateMachine> = (
+  state: StoredState & { readonly value: Kept<StateValue>; readonly context: Kept<MachineContext> },
+) => MigratedState<SnapshotFrom<Machine>>;
+
+export interface RestoredActor extends MigratedActivities {
   /** The argument of `restoreActor` itself, unless it was migrated. */
   readonly stored: StoredActor;
   /** It has no children, and its references are not linked. */
@@ -37,7 +69,7 @@ const resolveHistory = ({ root }: AnyStateMachine, { history = {} }: StoredActor
     }),
   );
 
-const resolve = (machine: AnyStateMachine, stored: StoredActor): RestoredActor => {
+const resolve = (machine: AnyStateMachine, stored: StoredActor) => {
   const { value = {}, context, status = 'active', output, error } = stored;
   const historyValue = resolveHistory(machine, stored);
   const snapshot: AnyMachineSnapshot = machine.resolveState({
@@ -58,7 +90,13 @@ const resolveOrMigrate = (machine: AnyStateMachine, stored: StoredActor, migrate
     throw new Error(`its version is ${version}, but that of the machine is ${machine.version}`);
   } catch (error) {
     if (!migrate) throw error;
-    const migrated = migrate({ version, value, context });
+    // The marks of `Kept` exist only in the types.
+    const migrated = migrate({
+      machine: machine.id,
+      version,
+      value,
+      context,
+    } as Parameters<Migrate>[0]);
     // Otherwise the old context would be committed under the new version.
     if (migrated?.value === undefined || !isRecord(migrated.context))
       throw new Error('`migrate` must return `{ value, context }`, and cannot be async');
@@ -86,7 +124,8 @@ export const restoreActor = (
     return { stored, snapshot: snapshot as Snapshot<unknown> };
   }
   try {
-    return resolveOrMigrate(logic, stored, migrate);
+    const resolved = resolveOrMigrate(logic, stored, migrate);
+    return { ...resolved, ...migrateActivities(resolved.stored, resolved.snapshot, value) };
   } catch (cause) {
     throw new Error(
       `the machine ${logic.id} cannot resolve the stored state ${JSON.stringify(value)}: ` +

@@ -16,14 +16,15 @@ import { type Clock, realClock } from '../../actors/bus/clock.ts';
 import { placeMember } from '../../actors/node/member-host.ts';
 import { COMMIT_TIMEOUT_MS } from '../../actors/requests/request-client.ts';
 import { ConfigError, type Problem } from '../../protocol/assert.ts';
+import type { DescribedLogic } from '../../protocol/replication-details.ts';
 import { ActorKeys } from './actor-keys.ts';
-import { UPDATED } from './committed-actors.ts';
 import { computeInitialSnapshot } from './initial-snapshot.ts';
 import type { MemberOptions } from './member-connection.ts';
 import type { Migrate } from './migration.ts';
 import { CommitError, describeRequest } from './outbox.ts';
 import { Replication, type ReplicationStatus, type Update } from './replication.ts';
 import { ROOT_KEY } from './stored-machine.ts';
+import { createUpdate, isUpdate } from './update-events.ts';
 
 /** The input of a replicated actor: the options of its member, and the machine's own `input`. */
 export type ReplicatedInput<Machine extends AnyStateMachine> = MemberOptions &
@@ -46,12 +47,12 @@ export type ReplicatedLogic<Machine extends AnyStateMachine> = ActorLogic<
 >;
 
 /** Options for {@link replicate}. */
-export interface ReplicateOptions {
+export interface ReplicateOptions<Machine extends AnyStateMachine = AnyStateMachine> {
   /**
-   * Converts a stored state that has another `version` than the machine, or a `value` that the
-   * machine lacks. Each member calls it, and a leader commits the result.
+   * Converts the stored state of the machine or of a child machine, if it has another `version`, or
+   * a `value` that its machine lacks. Each member calls it, and a leader commits the result.
    */
-  readonly migrate?: Migrate;
+  readonly migrate?: Migrate<Machine>;
 }
 
 /** Options for {@link commit} and {@link readCurrent}. */
@@ -124,7 +125,7 @@ const toSnapshot = (
  */
 export const replicate = <Machine extends AnyStateMachine>(
   machine: Machine,
-  { migrate }: ReplicateOptions = {},
+  { migrate }: NoInfer<ReplicateOptions<Machine>> = {},
 ): ReplicatedLogic<Machine> => {
   const initialise = (scope: AnyActorScope, input: Input | undefined): Snapshot => {
     assertOptions(input);
@@ -141,7 +142,7 @@ export const replicate = <Machine extends AnyStateMachine>(
       clock,
       replication: new Replication({
         machine,
-        migrate,
+        migrate: migrate as Migrate | undefined,
         keys,
         scope,
         system,
@@ -152,7 +153,7 @@ export const replicate = <Machine extends AnyStateMachine>(
         onError,
         onUpdate: (update) => {
           instance.update = update;
-          self.send(UPDATED);
+          self.send(update.event ?? createUpdate());
         },
         onFailed: (error) => {
           instance.failure ??= { error };
@@ -163,17 +164,19 @@ export const replicate = <Machine extends AnyStateMachine>(
     instances.set(self, instance).set(keys, instance);
     return toSnapshot(snapshot, { leader: null, revision: 0, isVoter: false }, input);
   };
-  const logic: ReplicatedLogic<AnyStateMachine> & Pick<AnyStateMachine, 'root'> = {
+  const logic: ReplicatedLogic<AnyStateMachine> & Pick<AnyStateMachine, 'root'> & DescribedLogic = {
     // Inspectors draw the statechart from these two.
     config: machine.config,
     root: machine.root,
+    describeReplication: (actor) => instances.get(actor)?.replication.describe(),
+    isCommitted: isUpdate,
     getInitialSnapshot: initialise,
     start: (_, { self }) => instances.get(self)?.replication.start(),
     transition: (snapshot, event, { self, defer }) => {
       const instance = instances.get(self);
       if (!instance) return snapshot;
       const { replication, update, failure } = instance;
-      if (event === UPDATED && update) {
+      if (isUpdate(event) && update) {
         if (update.runEffects) defer(update.runEffects);
         return toSnapshot(update.snapshot ?? snapshot, update.replication, instance.input);
       }

@@ -17,6 +17,7 @@ import { primaryMachine } from '../../machines/cluster/replicated-actor/primary.
 import { senderMachine } from '../../machines/cluster/replicated-actor/sender.ts';
 import type { ActorState, Fault } from '../../protocol/cluster/replicated-actor.ts';
 import { messageOf } from '../../protocol/error-message.ts';
+import type { ReplicationDetails } from '../../protocol/replication-details.ts';
 import type { ActorKeys } from './actor-keys.ts';
 import { CommittedActors, isEcho } from './committed-actors.ts';
 import type { FencingToken } from './fencing-token.ts';
@@ -26,6 +27,7 @@ import { type Connection, connect, type MemberOptions } from './member-connectio
 import type { Migrate } from './migration.ts';
 import { CommitError, describeRequest, type OnOutcome, Outbox } from './outbox.ts';
 import { Rollout } from './rollout.ts';
+import { ROOT_KEY } from './stored-machine.ts';
 import { createExtension } from './stored-value.ts';
 
 /** What the snapshot of a replicated actor says about its replication. */
@@ -52,6 +54,8 @@ export interface Update {
   readonly replication: ReplicationStatus;
   /** Absent if the state has not changed. */
   readonly snapshot?: AnyMachineSnapshot | undefined;
+  /** The event that the actor is to receive for this update. */
+  readonly event?: AnyEventObject;
   /** Runs the effects of the commit, once the actor has the snapshot. */
   readonly runEffects?: (() => void) | undefined;
 }
@@ -122,7 +126,7 @@ export class Replication {
       {
         onLeading: (token) => this.#defer(() => this.#changeLeader(member.id, token)),
         onFollowing: (leader) => this.#defer(() => this.#changeLeader(leader)),
-        onEntry: (changes) => this.#actors.recordEntry(changes),
+        onEntry: (changes, causes) => this.#actors.recordEntry(changes, causes),
         onCommitted: (actor, term) => this.#defer(() => this.#recordCommit(actor, term)),
         onVoteChanged: (isVoter) => this.#defer(() => this.#changeVote(isVoter)),
         onBatch: (batch) =>
@@ -139,6 +143,10 @@ export class Replication {
   /** Says why this member's events cannot commit for now, if it knows. */
   get reasonToWait(): string | undefined {
     return this.#rollout?.incompatibility ?? this.#rollout?.reasonToWait;
+  }
+
+  describe(): ReplicationDetails {
+    return { member: this.#options.member.id, ...this.#actors.describe(ROOT_KEY) };
   }
 
   /** Queues an event whose outcome nobody awaits. */
@@ -238,7 +246,7 @@ export class Replication {
       runner?.runEffects();
       this.#actors.finish();
     };
-    this.#publish({ snapshot, runEffects });
+    this.#publish({ snapshot, runEffects, event: this.#actors.takeUpdate(ROOT_KEY) });
     if (this.#isStopped) return;
     this.#sender.send({ type: 'actor.committed', ledger });
     if (snapshot?.status === 'done') this.stop('the machine has reached its final state');
@@ -273,11 +281,7 @@ export class Replication {
 
   #wirePrimary(): void {
     const primary = this.#primary;
-    primary.on('machine.start', () =>
-      this.#guard(() => {
-        this.#runner = this.#createRunner();
-      }),
-    );
+    primary.on('machine.start', () => this.#guard(() => this.#startRunner()));
     primary.on('machine.stop', () => {
       const runner = this.#runner;
       this.#runner = undefined;
@@ -301,6 +305,21 @@ export class Replication {
         this.#defer(() => runner === this.#runner && primary.send({ type: 'entry.refused' })),
       );
     });
+  }
+
+  #startRunner(): void {
+    try {
+      this.#runner = this.#createRunner();
+    } catch (error) {
+      if (!this.#committed) throw error;
+      this.#defer(() => {
+        this.#primary.send({ type: 'leadership.ended' });
+        this.#rollout?.recordFailure(
+          `the machine cannot resume the stored state: ${messageOf(error)}. The state is kept. Correct the machine or \`migrate\`, and restart this member`,
+        );
+        this.#publish({});
+      });
+    }
   }
 
   #createRunner(): MachineRunner {

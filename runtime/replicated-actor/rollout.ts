@@ -26,6 +26,8 @@ export class Rollout {
   readonly #reports = new Map<string, VersionReport & { readonly at: number }>();
   #versions: readonly string[] = [];
   #incompatibility: string | undefined;
+  /** Why the machine did not start when this member led. It holds for the life of the process. */
+  #failure: string | undefined;
   #leader: string | null = null;
   /** Set while this member leads, and has not started the machine. */
   #startMachine: (() => void) | undefined;
@@ -55,7 +57,8 @@ export class Rollout {
     this.#update();
   }
 
-  recordState(versions: readonly string[], incompatibility: string | undefined): void {
+  recordState(versions: readonly string[], obstacle: string | undefined): void {
+    const incompatibility = this.#failure ?? obstacle;
     const { id, onError } = this.#options;
     const hasChanged =
       versions.at(-1) !== this.#versions.at(-1) ||
@@ -65,6 +68,11 @@ export class Rollout {
     if (!hasChanged) return;
     if (incompatibility !== undefined) onError(`${id} only stores and votes: ${incompatibility}`);
     this.#update();
+  }
+
+  recordFailure(reason: string): void {
+    this.#failure = reason;
+    this.recordState(this.#versions, reason);
   }
 
   /** @param report Undefined if the member has left, and may return with another version. */

@@ -31,8 +31,10 @@ export interface Timer {
   readonly to?: number | undefined;
 }
 
-/** An `invoke` of an active state that has no stored actor. */
+/** An `invoke` of an active state. */
 export interface Invocation {
+  /** The name of its logic, by which a changed machine recognises it. 0.11.0 did not store it. */
+  readonly src?: string;
   /** True if `stopChild` has removed the actor. */
   readonly isStopped?: boolean;
   /** 0.11.0 stored these two instead of an actor. */

@@ -2,6 +2,7 @@
 import { describe, expect, test, vi } from 'vitest';
 import * as newest from 'xstate';
 import * as oldest from 'xstate-oldest';
+import { commit } from '../../library/cluster.ts';
 import { createInspector } from '../../library/inspect.ts';
 import { createRandom } from '../../tools/fuzz/byte-mutator.ts';
 import { prefixActorIds } from '../../visualizer/inspector/application-messages.ts';
@@ -9,6 +10,7 @@ import { computeActors } from '../../visualizer/model/actor-log.ts';
 import { ActorRecorder } from '../../visualizer/server/actor-recorder.ts';
 import { findChart, nameActor } from '../../visualizer/views/actors/actor-chart.ts';
 import { isIgnored, isUnprocessed, labelStatus } from '../../visualizer/views/actors/actor-text.ts';
+import { readReplication } from '../../visualizer/views/actors/replication-details.ts';
 import {
   createSelection,
   findSelected,
@@ -20,11 +22,13 @@ import {
 } from '../../visualizer/views/actors/taken-transitions.ts';
 import { formatPath } from '../../visualizer/views/statecharts/chart.ts';
 import { ActorReporter } from '../../xstate-tools/inspector-client/actor-reporter.ts';
+import { SHOWN_CHILDREN_MAX } from '../../xstate-tools/inspector-client/child-window.ts';
 import { createBusEvents } from '../../xstate-tools/test-generator/bus-events.ts';
 import { listTransitions, pathOf } from '../../xstate-tools/test-generator/chart-elements.ts';
 import { allMachines } from '../../xstate-tools/test-generator/event-domains/all-machines.ts';
 import { MachineRun, nextTimer } from '../../xstate-tools/test-generator/machine-run.ts';
 import { SimulatedReplicas } from '../runtime/replicated-actor/simulated-replicas.ts';
+import { sized } from '../size.ts';
 import { createTangle, TANGLE_EVENTS } from './sample-machines.ts';
 
 const connect = () => {
@@ -345,4 +349,53 @@ test('no event of a replicated actor is marked as ignored, on the leader or on a
     isIgnored(delivery?.event.type ?? '', transitions, snapshot),
   );
   expect(ignored).toEqual([]);
+});
+
+test('every member shows the cause of a change, its deadlines, the leader, and the recent of many children', async () => {
+  const order = newest.createMachine({
+    initial: 'open',
+    states: { open: { on: { pay: 'paid' } }, paid: { after: { 60000: 'open' } } },
+  });
+  const entry = newest.enqueueActions(({ enqueue }) => {
+    for (let k = 0; k < sized(3, 100) * SHOWN_CHILDREN_MAX; k += 1)
+      enqueue.spawnChild('order', { id: `o${k}` });
+  });
+  const shop: newest.AnyStateMachine = newest
+    .setup({ actors: { order } })
+    .createMachine({ id: 'shop', entry } as object);
+  const replicas = new SimulatedReplicas(shop);
+  const programs = ['a', 'b', 'c'].map((id) => {
+    const { logic, input, clock } = replicas.prepare(id);
+    const program = connect();
+    const actor = newest.createActor(logic, { input, clock, inspect: program.inspect }).start();
+    return { ...program, actor };
+  });
+  await replicas.run(20_000, () =>
+    programs.every(({ actor }) => actor.getSnapshot().replication.isVoter),
+  );
+  await replicas.await(
+    commit(programs[0]?.actor.getSnapshot().children.o250, { type: 'pay', cents: 5 }),
+  );
+  await replicas.run(1_000);
+  const roots = programs.map(({ readActors }) => {
+    const [root, ...children] = readActors().values();
+    const paid = children.find(({ name }) => name === 'o250') ?? expect.unreachable();
+    expect(children).toHaveLength(SHOWN_CHILDREN_MAX);
+    expect(paid.state).toMatchObject({
+      value: 'paid',
+      lastEvent: { type: 'pay', payload: '{"cents":5}' },
+    });
+    const chart = findChart(paid);
+    expect(typeof chart === 'object' && listTakenTransitions(chart, paid.state)).toMatchObject([
+      { trigger: 'pay' },
+    ]);
+    const dueMs = expect.closeTo(1e12 + replicas.clock.now() + 59_000, -3);
+    expect(readReplication(paid).timers).toEqual([
+      { event: expect.stringContaining('60000'), dueMs },
+    ]);
+    return readReplication(root ?? expect.unreachable());
+  });
+  expect(roots.filter(({ isLeader }) => isLeader)).toMatchObject([
+    { childCount: sized(300, 10_000) },
+  ]);
 });

@@ -8,7 +8,7 @@
  */
 import { randomUUID } from 'node:crypto';
 import { boundValue, truncateText } from '../../xstate-tools/inspector-client/bounded-value.ts';
-import { DATA_FIELDS } from '../../xstate-tools/inspector-client/messages.ts';
+import { DATA_FIELDS, DROPPED_EVENT } from '../../xstate-tools/inspector-client/messages.ts';
 import type { TransitionAddress } from '../../xstate-tools/inspector-client/microstep.ts';
 import {
   type Actor,
@@ -57,6 +57,10 @@ export class ActorRecorder {
     const identity = { id, program, process, firstSequence: this.log.nextSequence };
     if (message['type'] === '@xstate.actor') {
       this.#announce(readActor(message, identity));
+      return;
+    }
+    if (toFields(message['event'])['type'] === DROPPED_EVENT) {
+      this.#remove([this.log.actors.get(id) ?? []].flat());
       return;
     }
     // A program drops its oldest messages while it is not connected, including announcements.
@@ -154,13 +158,17 @@ export class ActorRecorder {
     const ended = actors.filter((one) => hasEnded(one) && !keptIds.has(one.id));
     const orderly = ended.filter((one) => statusOf(one) !== 'error');
     const evicted = (orderly.length > 0 ? orderly : ended).slice(0, EVICTION_BATCH);
-    if (evicted.length === 0) return false;
+    this.#remove(evicted);
+    return evicted.length > 0;
+  }
+
+  #remove(evicted: readonly Actor[]): void {
+    if (evicted.length === 0) return;
     for (const actor of evicted) {
       this.#definitionChars -= measureDefinition(actor);
       this.#pending.delete(actor.id);
     }
     this.#commit({ kind: 'evicted', ids: evicted.map(({ id }) => id) });
-    return true;
   }
 }
 

@@ -17,11 +17,14 @@ import type {
   AnyStateMachine,
   InspectionEvent,
 } from 'xstate';
+import type { DescribedLogic } from '../../protocol/replication-details.ts';
+import { ChildWindow } from './child-window.ts';
 import { readDefinition } from './definition.ts';
 import { listFailedTransitions, readRaisedEvent } from './failed-transitions.ts';
 import {
   convertEvent,
   convertSnapshot,
+  DROPPED_EVENT,
   FORMAT_VERSION,
   type Message,
   SKIPPED_EVENT,
@@ -50,6 +53,8 @@ interface Tracked {
   readonly id: string;
   readonly parent: Tracked | undefined;
   readonly machine: AnyStateMachine | undefined;
+  /** Set for a replicated actor and its descendants. */
+  readonly replicated: DescribedLogic | undefined;
   isStarted: boolean;
   /** True once the failure is reported. The actor processes no later event. */
   hasFailed: boolean;
@@ -68,6 +73,13 @@ interface Tracked {
 
 const isMachine = (logic: object | undefined): logic is AnyStateMachine =>
   logic !== undefined && 'root' in logic && 'config' in logic;
+
+const isReplicated = (logic: object | undefined): logic is DescribedLogic =>
+  logic !== undefined && 'describeReplication' in logic;
+
+/** Returns the child of a replicated actor with its ancestors below that actor, and nothing for others. */
+const listLineage = (tracked: Tracked): Tracked[] =>
+  tracked.replicated && tracked.parent?.replicated ? [tracked, ...listLineage(tracked.parent)] : [];
 
 /** XState's default for an id is the session id. A restored actor keeps that of its first session. */
 const DEFAULT_ID = /^x:\d+$/;
@@ -98,6 +110,8 @@ export class ActorReporter {
   readonly #outlet: Outlet;
   readonly #tracked = new WeakMap<object, Tracked>();
   readonly #running = new Set<Tracked>();
+  /** It holds the children of replicated actors, which `#running` does not. */
+  readonly #children = new ChildWindow<Tracked>((child) => this.#drop(child));
   /** The actors whose current state the inspector lacks. */
   #outdated = new Set<Tracked>();
   /** The actors that may have failed since the last microtask. */
@@ -126,7 +140,7 @@ export class ActorReporter {
   /** Call this for a new connection, whose inspector knows no actor. */
   reset(): void {
     this.#connection += 1;
-    this.#outdated = new Set(this.#running);
+    this.#outdated = this.#running.union(this.#children.shown);
   }
 
   /** Sends the current state of one outdated actor. Returns false if there is none, or no room. */
@@ -180,6 +194,7 @@ export class ActorReporter {
       id: `x:${this.#actorCount++}`,
       parent,
       machine: isMachine(actor.logic) ? actor.logic : undefined,
+      replicated: isReplicated(actor.logic) ? actor.logic : undefined,
       isStarted: false,
       hasFailed: false,
       isUnreadable: false,
@@ -204,7 +219,7 @@ export class ActorReporter {
       tracked.isStarted = true;
       // It is processed before any event that was sent earlier.
       tracked.waiting.unshift(event);
-      remember(this.#running, tracked);
+      if (listLineage(tracked).length === 0) remember(this.#running, tracked);
     } else if (tracked.waiting.length < WAITING_EVENTS_MAX) tracked.waiting.push(event);
     this.#unchecked.add(tracked);
     if (!this.#isCheckQueued) queueMicrotask(() => this.#reportFailures());
@@ -216,11 +231,13 @@ export class ActorReporter {
     // The snapshot in the inspection event is still active if a deferred action has thrown.
     const snapshot = tracked.actor.getSnapshot();
     const { transitions, machine, reached, raised } = tracked;
+    // The leader has taken the transitions of a committed event, so the inspector infers them.
+    const isInferred = tracked.replicated?.isCommitted(event) === true;
     this.#send(tracked, () => ({
       type: '@xstate.snapshot',
       event: convertEvent(event),
-      snapshot: convertSnapshot(snapshot, { isMachine: machine !== undefined }),
-      transitions: machine && transitions,
+      snapshot: convertCurrent(tracked),
+      transitions: machine && !isInferred ? transitions : undefined,
       failedTransitions:
         machine && isInterrupted
           ? listFailedTransitions(snapshot, { event, reached, raised })
@@ -251,12 +268,21 @@ export class ActorReporter {
 
   /** Without a message, only announces the actor. */
   #send(tracked: Tracked, createMessage: (() => Message) | undefined): void {
+    if (!this.#children.touch(listLineage(tracked))) return;
     if (!this.#outlet.hasRoom()) {
       remember(this.#outdated, tracked);
       return;
     }
     this.#update(tracked);
     if (createMessage) this.#write(tracked, createMessage());
+  }
+
+  #drop(tracked: Tracked): void {
+    this.#outdated.delete(tracked);
+    if (tracked.announcedOn !== this.#connection) return;
+    tracked.announcedOn = -1;
+    const [event, snapshot] = [{ type: DROPPED_EVENT }, { status: 'stopped' }];
+    this.#write(tracked, { type: '@xstate.snapshot', event, snapshot });
   }
 
   /** Sends what the inspector lacks of an actor: its announcement, or its current snapshot. */
@@ -303,9 +329,16 @@ export class ActorReporter {
   }
 }
 
-const readSnapshot = ({ actor, machine }: Tracked): object => {
+const convertCurrent = ({ actor, machine, replicated }: Tracked): object => {
+  const own = actor.getSnapshot();
+  const details = replicated?.describeReplication(actor);
+  const snapshot = details ? { ...own, replication: { ...own.replication, ...details } } : own;
+  return convertSnapshot(snapshot, { isMachine: machine !== undefined });
+};
+
+const readSnapshot = (tracked: Tracked): object => {
   try {
-    return convertSnapshot(actor.getSnapshot(), { isMachine: machine !== undefined });
+    return convertCurrent(tracked);
   } catch {
     // An actor has no snapshot while it computes its first one.
     return { status: 'active' };

@@ -21,6 +21,8 @@ export const HEARTBEAT_INTERVAL_MS = 1_000;
 export const FORMAT_VERSION = '0.7.3';
 /** The event of a snapshot that replaces messages which were dropped. */
 export const SKIPPED_EVENT = 'inspector.skipped';
+/** The event of the last snapshot of a child that `child-window.ts` has dropped. It still runs. */
+export const DROPPED_EVENT = 'inspector.dropped';
 const EVENT_TYPE_CHARS_MAX = 500;
 export const DATA_FIELDS = ['context', 'input', 'output', 'error', 'replication'] as const;
 

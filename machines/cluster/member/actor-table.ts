@@ -25,6 +25,9 @@ export const applyChanges = (table: ActorTable, changes: readonly ActorChange[])
   return next;
 };
 
+export const findText = (table: ActorTable | undefined, key: number): string | undefined =>
+  table?.[key % ACTOR_BUCKETS]?.find((row) => row.key === key)?.text;
+
 const byKey = (a: Pick<Row, 'key'>, b: Pick<Row, 'key'>) => a.key - b.key;
 
 /** Returns the changes that lead from one table to another. A parent precedes its children. */

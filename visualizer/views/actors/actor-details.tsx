@@ -8,6 +8,7 @@ import type { Chart } from '../statecharts/chart.ts';
 import { formatStateValue } from '../statecharts/implementation-names.ts';
 import { checkChartSize, findChart, nameActor } from './actor-chart.ts';
 import { isIgnored, labelStatus } from './actor-text.ts';
+import { PendingTimers } from './pending-timers.tsx';
 import { ActiveTransitions, TakenTransitions } from './transition-lists.tsx';
 
 const DATA_HEADINGS = {
@@ -42,6 +43,7 @@ export const ActorDetails = ({ actor, actors }: Props) => {
         </p>
       </section>
       <LastEvent actor={actor} actors={actors} chart={chart} />
+      {status === 'active' && <PendingTimers actor={actor} />}
       {Object.entries(DATA_HEADINGS).map(([field, heading]) => {
         const json = data[field];
         if (json === undefined || status === 'created') return null;

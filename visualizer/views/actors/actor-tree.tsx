@@ -5,6 +5,7 @@ import { formatStateValue } from '../statecharts/implementation-names.ts';
 import { nameActor } from './actor-chart.ts';
 import { labelStatus } from './actor-text.ts';
 import type { ActorsModel } from './actors-model.ts';
+import { readReplication } from './replication-details.ts';
 
 /** A machine that polls leaves an ended actor behind each time, and those would bury the others. */
 const ENDED_SIBLINGS_SHOWN = 5;
@@ -51,8 +52,14 @@ const Siblings = ({ model, parentId, childrenById }: SiblingsProps) => {
     ...listEarlier((status) => status === 'error'),
     ...listEarlier((status) => !['error', 'active', 'unknown'].includes(status)),
   ]);
+  const parent = model.actors.value.get(parentId);
+  const childCount =
+    parent && statusOf(parent) === 'active' ? readReplication(parent).childCount : 0;
+  const unlistedCount =
+    childCount - siblings.filter((actor) => statusOf(actor) === 'active').length;
   return (
     <ul>
+      {unlistedCount > 0 && <li class="faint">{unlistedCount} more appear when they change</li>}
       {earlier.size > 0 && (
         <li>
           <button
@@ -78,6 +85,7 @@ const Siblings = ({ model, parentId, childrenById }: SiblingsProps) => {
             >
               <span class="actor-name">{nameActor(actor.id, model.actors.value)}</span>{' '}
               {parentId === '' && <span class="faint">{actor.program} </span>}
+              <Role actor={actor} />
               <StateSummary actor={actor} />
               {model.silentSinceMsOf(actor) !== undefined && <span class="warn"> out of date</span>}
             </button>
@@ -88,6 +96,13 @@ const Siblings = ({ model, parentId, childrenById }: SiblingsProps) => {
         ))}
     </ul>
   );
+};
+
+const Role = ({ actor }: { actor: Actor }) => {
+  const { member, isLeader } = readReplication(actor);
+  if (member === undefined) return null;
+  const role = isLeader && statusOf(actor) === 'active' ? ' (leader)' : '';
+  return <span>{`${member}${role} `}</span>;
 };
 
 /** A state is set as code, because its name may be that of a status, such as `stopped`. */
