@@ -41,8 +41,8 @@ const definition = new ClusterCommand('history', { toleratesMistakes: true })
     examples: [
       {
         does: 'Change an offset as user ann, then list the last entry',
-        run: 'greenwave plan --offset a2=25 --by ann --reason "new bus stop"\ngreenwave history --last 1',
-        prints: '…ann…a2…offset: … → 25\n  reason: new bus stop',
+        run: 'greenwave plan --offset a4=13 --by ann --reason "new bus stop"\ngreenwave history --last 1',
+        prints: '…ann…a4…offset: … → 13\n  reason: new bus stop',
       },
     ],
     exits: {

@@ -11,7 +11,7 @@ import { type HistoryEntry, listHistory } from '../../../protocol/district/log/h
 import type { State } from '../../../protocol/district/log/log-commands.ts';
 import { formatStoredText } from '../../../protocol/district/log/order-text.ts';
 import { intersectionsOf } from '../../../protocol/district/log/roster.ts';
-import { type ChangeRow, describeChanges, type FindIntersection } from './change-rows.ts';
+import { type ChangeRow, describeChanges } from './change-rows.ts';
 
 export interface HistoryItem {
   /** Null until all nodes are upgraded. */
@@ -27,10 +27,8 @@ export interface HistoryItem {
   readonly changes: readonly ChangeRow[];
 }
 
-export const createIntersectionLookup = (state: State): FindIntersection => {
-  const byId = new Map(intersectionsOf(state).map((one) => [one.id, one]));
-  return (id) => byId.get(id);
-};
+export const indexDescriptions = (state: State) =>
+  new Map(intersectionsOf(state).map((one) => [one.id, one]));
 
 const nameAuthor = ({ kind, by, isAutomatic }: HistoryEntry): string => {
   if (kind === 'plans.load') return 'district files';
@@ -56,7 +54,7 @@ export const listHistoryItems = (
   state: State,
   { intersection, last = Infinity }: Selection = {},
 ): HistoryItem[] => {
-  const findIntersection = createIntersectionLookup(state);
+  const descriptions = indexDescriptions(state);
   const isSelected = ({ intersections = [] }: { readonly intersections?: readonly string[] }) =>
     intersection === undefined ||
     intersections.length === 0 ||
@@ -72,6 +70,6 @@ export const listHistoryItems = (
       author: nameAuthor(entry),
       reason: readReason(entry.by).reason ?? null,
       intersections: entry.intersections ?? [],
-      changes: describeChanges(entry.changes ?? [], findIntersection).filter(isSelected),
+      changes: describeChanges(entry.changes ?? [], descriptions).filter(isSelected),
     }));
 };

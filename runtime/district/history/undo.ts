@@ -39,8 +39,8 @@ import {
   keyOfSetting,
   type PlanSetting,
 } from '../../../protocol/district/log/plan-settings.ts';
-import { type ChangeRow, describeChanges } from './change-rows.ts';
-import { createIntersectionLookup } from './history-items.ts';
+import { type ChangeRow, describeChanges, toSettingChange } from './change-rows.ts';
+import { indexDescriptions } from './history-items.ts';
 
 export interface UndoRefusal {
   readonly code: 'unknownEntry' | 'notUndoable' | 'changedSince' | 'invalid';
@@ -63,20 +63,10 @@ interface Target {
 
 const NOTHING: Reversal = { commands: [], changes: [] };
 
-const toSetting = (change: Change, side: 'from' | 'to'): PlanSetting | undefined => {
-  const withValue = <T>(value: T | undefined) => value !== undefined && { value };
-  if (change.kind === 'schedule') return { kind: 'schedule', ...withValue(change[side]) };
-  if (change.kind === 'cycle')
-    return { kind: 'cycle', plan: change.plan, ...withValue(change[side]) };
-  if (change.kind !== 'timing' || change.plan === undefined) return undefined;
-  const { kind, plan, intersection } = change;
-  return { kind, plan, intersection, ...withValue(change[side]) };
-};
-
 const listSettingChanges = ({ changes = [] }: HistoryEntry): SettingChange[] =>
   changes.flatMap((change) => {
-    const [before, after] = [toSetting(change, 'from'), toSetting(change, 'to')];
-    return before && after ? { before, after } : [];
+    if (change.kind === 'running' || change.kind === 'value') return [];
+    return change.kind === 'timing' && change.plan === undefined ? [] : toSettingChange(change);
   });
 
 const refuseOutdated = (subject: string, later: HistoryEntry | undefined): UndoRefusal => ({
@@ -191,5 +181,5 @@ export const deriveUndo = (state: State, number: number, wallMs: number): Undo |
       code: 'invalid',
       problem: `the old values are no longer valid: ${problems.join('; ')}`,
     };
-  return { commands, changes: describeChanges(changes, createIntersectionLookup(state)) };
+  return { commands, changes: describeChanges(changes, indexDescriptions(state)) };
 };

@@ -88,7 +88,7 @@ const listNumbers = (state: State, user: string) =>
   listHistoryItems(state).flatMap((one) => (one.by.user === user ? one.number : []));
 
 test.each<[string, Command, string, string]>([
-  ['a split', editSplit('AM', 'x1', 22), 'x1', 'x1, plan AM: split ns: 20 → 22; split ew: 20 → 18'],
+  ['a split', editSplit('AM', 'x1', 22), 'x1', 'x1, plan AM: stage ns: 20 → 22; stage ew: 20 → 18'],
   ['an amber', lengthenAmber, 'x1', 'x1: NS.amberS: 3 → 3.7'],
   ['an order', order('x2'), 'x2', 'x2: orders: none → flash'],
   ['a timetable', setTimetable('PM'), '', 'schedule daily 07:00: none → PM'],
@@ -96,7 +96,7 @@ test.each<[string, Command, string, string]>([
     'a plan run by hand',
     adopt(createPlan('fair', 25, ['x3'])),
     'x3',
-    'running plan: AM → fair (manual)\nx3: split ns: 20 → 25; split ew: 20 → 15',
+    'running plan: AM → fair (manual)\nx3: stage ns: 20 → 25; stage ew: 20 → 15',
   ],
 ])(
   'the entry of %s has its author, intersections, values and reason',
@@ -116,7 +116,7 @@ test('the leader’s decisions have entries, with the values that no named plan 
   expect(listHistoryItems(switched).at(-1)?.by.atMs).toBe(clockMs);
   expect(listHistory(run(switched, select(PM, 3)))).toEqual(listHistory(switched));
   expect(showLast(run(base, select(createPlan('measured', 21, ['x1']), 2)))?.[2]).toBe(
-    'running plan: AM → measured\nx1: split ns: 20 → 21; split ew: 20 → 19',
+    'running plan: AM → measured\nx1: stage ns: 20 → 21; stage ew: 20 → 19',
   );
 });
 

@@ -21,6 +21,29 @@ test('no message says that a flash order is yellow', { tags: ['posix'] }, async 
   expect(history.map(({ text }) => text)).toContain(`x${scene.k}: override set: yellow flash`);
 });
 
+test('the history undoes a change by its number, as the sheet shows', {
+  tags: ['posix'],
+}, async () => {
+  const scene = await openScene();
+  const read = async (line: string) => JSON.parse((await succeed(scene, `${line} --json`)).stdout);
+  const before = await read('plan FILE');
+  await succeed(scene, 'plan FILE --offset xK=7 --by ann --reason complaint');
+  const [entry] = (await read('history FILE --intersection xK --last 1')).history;
+  expect(entry).toMatchObject({
+    author: 'ann',
+    reason: 'complaint',
+    changes: [{ field: 'offset', to: 7 }],
+  });
+  expect(await read('plan FILE')).not.toEqual(before);
+
+  await succeed(scene, `history FILE --undo ${entry.number} --by bob --reason worse`);
+  expect(await read('plan FILE')).toEqual(before);
+  expect((await succeed(scene, 'history FILE --last 1')).text).toMatch(
+    new RegExp(`bob: .*offset: 7 → .*reason: undoes entry ${entry.number}: worse`, 's'),
+  );
+  expect(await scene.town.run('history FILE --undo 99')).toMatchObject({ code: 2 });
+});
+
 describe('a timed order', { tags: ['posix'] }, () => {
   test('suspends the dark order of another author, also when it is renewed', async () => {
     const scene = await openScene();
