@@ -111,7 +111,7 @@ export class MachineRunner {
       onEvent: (node, event) => this.#receive(node, event),
       onEmitted: ({ key }, event) => committed.emit(key, event),
     });
-    this.#checkFormat();
+    this.checkFormat();
     if (state) resumeSystem(this.#system, committed.list());
     else this.#system.begin(machine, input);
     // A deadline that passed without a leader precedes the events that have waited for one.
@@ -127,7 +127,7 @@ export class MachineRunner {
   /** Processes the waiting events that fit in one slice, and returns the next entry. */
   run(batches: readonly Batch[]): RunResult {
     if (this.#entries.length === 0) {
-      this.#checkFormat();
+      this.checkFormat();
       const receipts = this.#applyEvents(batches);
       const faults = this.#listFaults();
       const changed = this.#system.tree.takeChanges();
@@ -165,8 +165,11 @@ export class MachineRunner {
     this.#effectActors.stopAll();
   }
 
-  #checkFormat(): void {
-    if (this.#writer.isLegacy && this.#options.isUpgraded()) this.#writer.isLegacy = false;
+  /** Begins the present format as soon as all members can read it, even if no event waits. */
+  checkFormat(): void {
+    if (!this.#writer.isLegacy || !this.#options.isUpgraded()) return;
+    this.#writer.isLegacy = false;
+    this.#options.onEventQueued();
   }
 
   #receive(node: ActorNode, event: AnyEventObject): void {

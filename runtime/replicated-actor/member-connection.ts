@@ -40,6 +40,7 @@ interface Listeners {
   readonly onEntry: (changes: readonly ActorChange[], causes: readonly Cause[]) => void;
   /** Called before `onLeading`, and possibly several times for one revision. */
   readonly onCommitted: (actor: ActorState, term: number) => void;
+  readonly onRosterChanged: () => void;
   readonly onVoteChanged: (isVoter: boolean) => void;
   readonly onBatch: (batch: Batch) => void;
   /** The report is undefined if the member has left. */
@@ -89,6 +90,7 @@ export const connect = (
     if (event.type !== 'replica.committed' && event.type !== 'replica.restored') return;
     if (event.type === 'replica.committed' && isActorCommit(event.command))
       listeners.onEntry(event.command.changes ?? [], event.command.causes ?? []);
+    else listeners.onRosterChanged();
     const replica = node && readReplica(node.getSnapshot);
     const { actor }: Partial<MemberState> = replica?.state ?? {};
     // Until then, the state may be older than one that this member showed before its restart.

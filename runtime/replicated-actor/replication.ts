@@ -128,6 +128,7 @@ export class Replication {
         onFollowing: (leader) => this.#defer(() => this.#changeLeader(leader)),
         onEntry: (changes, causes) => this.#actors.recordEntry(changes, causes),
         onCommitted: (actor, term) => this.#defer(() => this.#recordCommit(actor, term)),
+        onRosterChanged: () => this.#defer(() => this.#runner?.checkFormat()),
         onVoteChanged: (isVoter) => this.#defer(() => this.#changeVote(isVoter)),
         onBatch: (batch) =>
           this.#defer(() => this.#primary.send({ type: 'batch.received', batch })),

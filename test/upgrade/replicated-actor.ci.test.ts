@@ -25,12 +25,21 @@ const loadPrevious = (): Build => {
 const PATIENT = { timeoutMs: 60_000 };
 
 const startMember = (build: Build, input: cluster.ReplicatedInput<xstate.AnyStateMachine>) => {
-  const machine = build.xstate.createMachine({
-    context: { count: 0 },
-    on: { add: { actions: build.xstate.assign({ count: ({ context }) => context.count + 1 }) } },
-  });
+  const child = build.xstate.createMachine({ context: ({ input }) => ({ input }) });
+  const machine = build.xstate.createMachine(
+    {
+      context: { count: 0 },
+      on: {
+        add: { actions: build.xstate.assign({ count: ({ context }) => context.count + 1 }) },
+        spawn: { actions: build.xstate.spawnChild('child') },
+      },
+      invoke: { src: 'child', input: 'kept' },
+    },
+    { actors: { child } },
+  );
   const actor = build.xstate.createActor(build.cluster.replicate(machine), { input });
-  return { actor, add: () => build.cluster.commit(actor, { type: 'add' }, PATIENT) };
+  const send = (type: string) => build.cluster.commit(actor, { type }, PATIENT);
+  return { actor, send };
 };
 
 const createCluster = (expected: number) => {
@@ -54,12 +63,18 @@ const createCluster = (expected: number) => {
   /** Commits an event through each member, checks that none is lost, and returns the leader. */
   const addEverywhere = async () => {
     let leader = '';
-    for (const { add } of running.values()) {
-      const { context, replication } = await add();
+    for (const { send } of running.values()) {
+      const { context, replication } = await send('add');
       expect([context.count, errors]).toEqual([++count, []]);
       leader = replication.leader ?? leader;
     }
     return leader;
+  };
+  /** Returns the inputs of the children after a spawn, which needs the present format. */
+  const spawn = async (id: string) => {
+    const snapshot = await running.get(id)?.send('spawn');
+    const children = Object.values<xstate.AnyActorRef>(snapshot?.children ?? {});
+    return children.map((child) => child.getSnapshot().context.input);
   };
   const countVoters = () =>
     [...running.values()].filter(({ actor }) => actor.getSnapshot().replication.isVoter).length;
@@ -67,7 +82,7 @@ const createCluster = (expected: number) => {
     await Promise.all([...running.keys()].map(stop));
     await removeFolder(folder);
   });
-  return { start, stop, addEverywhere, countVoters };
+  return { start, stop, addEverywhere, spawn, countVoters };
 };
 
 /** A stopped actor closes its store later, and the other release does not wait for that. */
@@ -88,7 +103,7 @@ test.skipIf(!hasPreviousRelease()).each([
   ['five members, whose voters have shrunk to three', 'abc', 'de'],
 ])('a rolling upgrade keeps every event of %s, and all then vote', async (_, ids, absent) => {
   const all = [...ids, ...absent];
-  const { start, stop, addEverywhere, countVoters } = createCluster(all.length);
+  const { start, stop, addEverywhere, spawn, countVoters } = createCluster(all.length);
   const previous = loadPrevious();
   for (const id of all) start(previous, id);
   await addEverywhere();
@@ -97,6 +112,7 @@ test.skipIf(!hasPreviousRelease()).each([
   const leader = await addEverywhere();
   // The leader goes second, so that a leader of each release has followers of the other.
   for (const id of [...ids].filter((one) => one !== leader).toSpliced(1, 0, leader)) {
+    await expect(spawn(id)).rejects.toThrow(/cannot spawn|finish the upgrade/);
     await stop(id);
     start(current, id);
     await addEverywhere();
@@ -104,4 +120,5 @@ test.skipIf(!hasPreviousRelease()).each([
   for (const id of absent) start(current, id);
   await expect.poll(countVoters, { timeout: 60_000 }).toBe(all.length);
   await addEverywhere();
+  expect(await spawn(leader)).toEqual(['kept', undefined]);
 });

@@ -39,6 +39,8 @@ export class SimulatedReplicas<Machine extends AnyStateMachine> {
   machine: Machine;
   options: ReplicateOptions = {};
   expect = 3;
+  /** The time that the machine has computed, which only the replicated actor's clock shows. */
+  readBusyMs = () => 0;
   #startCount = 0;
 
   constructor(machine: Machine) {
@@ -67,11 +69,12 @@ export class SimulatedReplicas<Machine extends AnyStateMachine> {
       return node;
     };
     const { now, setTimeout, clearTimeout } = loop;
+    const actorClock = { now: () => now() + this.readBusyMs(), setTimeout, clearTimeout };
     const clock: HostingClock = {
       now,
       setTimeout,
       clearTimeout,
-      placeMember: (options) => ({ options, host: { ...system, createNode } }),
+      placeMember: (options) => ({ options, host: { ...system, createNode, clock: actorClock } }),
     };
     const warnings: string[] = [];
     const onError = (message: string) => warnings.push(message);

@@ -4,7 +4,9 @@ package main
 
 import (
 	"context"
+	"math/rand"
 	"os"
+	"strconv"
 
 	"google.golang.org/grpc"
 )
@@ -26,9 +28,14 @@ func (rawCodec) Name() string                                { return "proto" }
 func main() {
 	connection, err := grpc.Dial(os.Args[1], grpc.WithInsecure(), grpc.WithBlock())
 	check(err)
-	request := encodePutRequest("plan", make([]byte, commandBytes))
+	keyCount, err := strconv.Atoi(os.Args[2])
+	check(err)
+	valueBytes, err := strconv.Atoi(os.Args[3])
+	check(err)
+	value := make([]byte, valueBytes)
 	serveLoadRequests(func() error {
 		const method = "/etcdserverpb.KV/Put"
+		request := encodePutRequest("plan"+strconv.Itoa(rand.Intn(keyCount)), value)
 		return connection.Invoke(context.Background(), method, request, nil, grpc.ForceCodec(rawCodec{}))
 	})
 }

@@ -114,12 +114,19 @@ export class EtcdCluster implements MeasuredCluster, ForwardingCluster, IdleClus
     return new EtcdCluster(folder, members);
   }
 
-  async load(count: number, inFlight: number, at: Role = 'leader'): Promise<LoadResult> {
+  /** @param values Each write replaces the value of a random one of `keyCount` keys. */
+  async load(
+    count: number,
+    inFlight: number,
+    at: Role = 'leader',
+    values = { keyCount: 1, valueBytes: 256 },
+  ): Promise<LoadResult> {
     const program = await buildGoProgram('etcd-client');
     const leader = await this.#findLeader();
     const { url } = this.#members.find((one) => (one === leader) === (at === 'leader')) ?? leader;
     return new Promise((resolve) => {
-      const client = new MeasuredProcess(program, [new URL(url).host], (line) => {
+      const args = [new URL(url).host, `${values.keyCount}`, `${values.valueBytes}`];
+      const client = new MeasuredProcess(program, args, (line) => {
         if (line.startsWith('{')) client.kill().then(() => resolve(JSON.parse(line) as LoadResult));
       });
       client.writeLine(`${count} ${inFlight}`);

@@ -13,6 +13,7 @@ import { parseCount } from '../integer-option.ts';
 import { JOBS } from '../jobs/job-table.ts';
 import { baselineRevision, currentRevision } from '../revision.ts';
 import { benchActorsView } from './actors-view.ts';
+import { benchChildren } from './children.ts';
 import { benchBorders, benchCentre } from './city.ts';
 import { benchCommits } from './commits.ts';
 import { benchFailover } from './consensus.ts';
@@ -31,6 +32,7 @@ import { benchStartup } from './startup.ts';
 const PARTS: Readonly<Record<string, (run: BenchRun) => void | Promise<void>>> = {
   guards: benchGuards,
   commits: benchCommits,
+  children: benchChildren,
   failover: benchFailover,
   idle: benchIdle,
   keys: benchKeys,
