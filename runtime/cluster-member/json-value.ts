@@ -94,8 +94,8 @@ const encode = (value: unknown, path: Path, mode: Mode): Encoded => {
   return encoded;
 };
 
-const assertSize = (name: string, encoded: Encoded): Encoded => {
-  const { bytes } = encoded;
+const assertSize = (name: string, encoded: Encoded, uncountedBytes = 0): Encoded => {
+  const bytes = encoded.bytes - uncountedBytes;
   if (bytes <= VALUE_BYTES_MAX) return encoded;
   throw new Error(`the ${name} has ${bytes} bytes as JSON, but the limit is ${VALUE_BYTES_MAX}`);
 };
@@ -105,8 +105,8 @@ export const encodeEvent = (event: object, extension?: Extension): Encoded =>
   assertSize('event', encode(event, ['event'], { freezes: false, extension }));
 
 /** Like `encodeEvent`. It also freezes the state, so that nothing changes it without a commit. */
-export const encodeState = (state: object, extension: Extension): Encoded =>
-  assertSize('state', encode(state, [], { freezes: true, extension }));
+export const encodeState = (state: object, extension: Extension, uncountedBytes = 0): Encoded =>
+  assertSize('state', encode(state, [], { freezes: true, extension }), uncountedBytes);
 
 /** True if a value can be stored, and leaves most of the limit to the rest of a state. */
 export const isStorable = (value: unknown, extension: Extension): boolean => {

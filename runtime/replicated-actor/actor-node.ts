@@ -128,6 +128,12 @@ const describeState = (node: ActorNode, extension: Extension): StoredActor => {
   return isStorable(snapshot.output, extension) ? { output: snapshot.output } : {};
 };
 
+/**
+ * The `serial` of a timer does not count towards the limit, so that a full state of 0.11.0 still fits.
+ * An entry has room for it, because escaping adds little to a timer.
+ */
+const SERIAL_BYTES = 20;
+
 /** @throws An error for the user if the actor's state cannot be stored. */
 export const encodeActor = (node: ActorNode, extension: Extension): Encoded => {
   const { parent, origin, ref } = node;
@@ -141,7 +147,7 @@ export const encodeActor = (node: ActorNode, extension: Extension): Encoded => {
     ...(status === 'error' && { error: isStorable(error, extension) ? error : messageOf(error) }),
   };
   try {
-    return encodeState(stored, extension);
+    return encodeState(stored, extension, node.state.timers.length * SERIAL_BYTES);
   } catch (cause) {
     throw parent ? new Error(`in the actor ${ref.id}, ${messageOf(cause)}`, { cause }) : cause;
   }

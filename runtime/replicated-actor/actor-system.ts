@@ -19,7 +19,6 @@ import {
   type ExecutableActionObject,
   type InspectionEvent,
 } from 'xstate';
-import type { Clock } from '../../actors/bus/clock.ts';
 import { messageOf } from '../../protocol/error-message.ts';
 import type { ActorKeys } from './actor-keys.ts';
 import {
@@ -51,7 +50,6 @@ export interface SystemOptions {
   readonly scope: AnyActorScope;
   readonly keys: ActorKeys;
   readonly serial: number;
-  readonly clock: Clock;
   readonly wall: () => number;
   /** Returns the committed actor, which stands in for a reference outside a step. */
   readonly findCommitted: (key: number) => AnyActorRef | undefined;
@@ -118,10 +116,16 @@ export class ActorSystem {
   #deliveries = 0;
 
   constructor(options: SystemOptions) {
-    const { scope, keys, serial, clock } = options;
+    const { scope, keys, serial } = options;
+    // Effects inherit the clock of the replicated actor, like any child.
+    const { clock } = scope.self as AnyActor;
     this.#options = options;
     this.tree = new ActorTree(serial, createExtension(keys));
-    this.host = createActor(INERT, { clock, inspect: (event) => this.#inspect(event) });
+    this.host = createActor(INERT, {
+      clock,
+      logger: scope.logger,
+      inspect: (event) => this.#inspect(event),
+    });
     this.host.system.get = (systemId) => this.#findBySystemId(String(systemId));
     // The oldest supported XState lacks this method.
     const { getAll = () => ({}) } = scope.system;

@@ -5,7 +5,7 @@ import { isMachineState } from './actor-node.ts';
 import { ActorSystem, type SystemOptions } from './actor-system.ts';
 import { ROOT_KEY } from './stored-machine.ts';
 
-type Options = Pick<SystemOptions, 'scope' | 'clock' | 'wall' | 'submit'>;
+type Options = Pick<SystemOptions, 'scope' | 'wall' | 'submit'>;
 
 const tryFirstStep = (machine: AnyStateMachine, input: unknown, options: Options) => {
   const system = new ActorSystem({

@@ -24,7 +24,8 @@ const PLAIN: Extension = {
 
 /** @throws An error for the user if the format cannot hold the state. */
 export const toLegacyState = (root: ActorNode): unknown => {
-  const { snapshot, timers } = root.state;
+  const { snapshot } = root.state;
+  const timers = root.state.timers.map(({ serial: _, ...timer }) => timer);
   if (!isMachineState(snapshot)) return undefined;
   const invoke: Record<string, object> = {};
   for (const id of listInvokeIds(root)) invoke[id] = { hasEnded: true };

@@ -135,7 +135,7 @@ export const replicate = <Machine extends AnyStateMachine>(
     const onError = member.onError ?? console.error;
     const submit = (_: number, event: AnyEventObject) =>
       onError(`${describeRequest(event)} was refused: its receiver is from before revision 1`);
-    const snapshot = computeInitialSnapshot(machine, input.input, { scope, clock, wall, submit });
+    const snapshot = computeInitialSnapshot(machine, input.input, { scope, wall, submit });
     const keys = new ActorKeys();
     const instance: Instance = {
       input,

@@ -55,7 +55,7 @@ const revive = (_: string, value: unknown): unknown => {
 
 /** Parses a text that was written with the extension. Its references become `StoredRef`s. */
 export const parseStored = (text: string): ReturnType<typeof JSON.parse> =>
-  MARKER_IN_TEXT.test(text) ? JSON.parse(text, revive) : JSON.parse(text);
+  text.includes('$') && MARKER_IN_TEXT.test(text) ? JSON.parse(text, revive) : JSON.parse(text);
 
 const isContainer = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null && isPlain(value);

@@ -39,11 +39,12 @@ export const diffTables = (before: ActorTable, after: ActorTable): ActorChange[]
     if (old === rows) continue;
     // Rows keep their order, and new ones are appended, so one pass finds the differences.
     let next = 0;
-    for (const { key, text } of old) {
+    for (const was of old) {
       const row = rows[next];
-      if (row?.key !== key) changes.push({ key, isRemoved: true });
+      if (row === was) next += 1;
+      else if (row?.key !== was.key) changes.push({ key: was.key, isRemoved: true });
       else {
-        if (row.text !== text) changes.push(row);
+        if (row.text !== was.text) changes.push(row);
         next += 1;
       }
     }

@@ -224,6 +224,32 @@ describe('an event of a timer or of an invoked actor', () => {
   });
 });
 
+test('a state of 0.11.0 that is full of timers opens, and fires them', async () => {
+  const on = { go: { actions: assign({ fired: ({ context }) => context['fired'] + 1 }) } };
+  const { cluster, leader } = await startAlone(
+    createMachine({ context: { fired: 0 }, on } as object),
+  );
+  const timers = Array(200).fill({
+    event: { ...GO, pad: 'x'.repeat(490) },
+    delayMs: 1_000,
+    dueMs: 1,
+  });
+  const text = JSON.stringify({
+    value: {},
+    context: { fired: 0 },
+    history: {},
+    timers,
+    invoke: {},
+  });
+  expect(110_000 - text.length).toBeLessThan(1_000);
+  const command = { kind: 'actor.commit', term: 1, text, receipts: [] };
+  const proposed = cluster.nodes.get('a')?.propose(command) ?? Promise.reject();
+  expect((await cluster.await(proposed)).problems).toEqual([]);
+  await cluster.run(100);
+  cluster.crash(leader);
+  expect((await cluster.await(readCurrent(cluster.start('a').actor))).context.fired).toBe(200);
+});
+
 const spinning = {
   on: { go: '.a' },
   initial: 'idle',
