@@ -5,6 +5,7 @@
 import { realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { fileURLToPath } from 'node:url';
+import { normalizePath } from 'vite';
 import { defineConfig } from 'vitest/config';
 import { platformTags } from './test/platform-tags.ts';
 import { ProgressReporter } from './test/progress-reporter.ts';
@@ -38,9 +39,13 @@ const node = {
     '--single-threaded-gc',
     '--max-inlined-bytecode-size-cumulative=200',
   ],
-  // The copies with planted faults are already JavaScript.
-  server: { deps: { external: [/\/sabotage\/copy-/] } },
 };
+/** The copies with planted faults are already JavaScript. */
+const COPIES = /\/sabotage\/copy-/;
+/** Node.js loads the source itself, which is faster than Vite, and runs it a tenth faster. */
+const SOURCE = new RegExp(
+  `^${RegExp.escape(normalizePath(import.meta.dirname))}/(?!test/|examples/|node_modules/)`,
+);
 const system = { setupFiles: [...measuring, 'test/process-cleanup.ts'] };
 
 /** A file belongs to the first project that includes it. The projects run in reverse order. */
@@ -84,11 +89,19 @@ const PROJECTS = [
     name: 'node:isolated',
     include: [
       'test/{simulation/reference,cli/commands/life-cycle}/**/*.test.ts',
-      'test/platforms.test.ts',
+      'test/{platforms,protocol/cluster/features}.test.ts',
     ],
+    server: { deps: { external: [COPIES] } },
   },
   // Reloading the same modules for each file would take half of the total time.
-  { ...node, name: 'node:shared', include: ['test/**/*.test.ts'], isolate: false },
+  {
+    ...node,
+    name: 'node:shared',
+    include: ['test/**/*.test.ts'],
+    isolate: false,
+    // Only Vite knows the alias of the oldest XState.
+    server: { deps: { external: usesOldestXState ? [COPIES] : [COPIES, SOURCE] } },
+  },
 ];
 
 const alias = [

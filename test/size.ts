@@ -7,6 +7,10 @@
 export const sized = <Size>(small: Size, full: Size): Size =>
   process.env['TEST_SIZE'] === 'full' ? full : small;
 
+/** Returns all rows at full size, and otherwise the first of every `step`. */
+export const sampled = <Row>(step: number, rows: readonly Row[]): Row[] =>
+  rows.filter((_, k) => k % sized(step, 1) === 0);
+
 /** Returns `count` consecutive seeds. */
 export const listSeeds = (first: number, count: number): number[] =>
   Array.from({ length: count }, (_, k) => first + k);

@@ -137,10 +137,11 @@ const examples = commands
 const selfContained = examples.filter(
   ({ name, needs }) => needs === undefined && !TESTED_ELSEWHERE.includes(name),
 );
-// Each example with SUMO is a study. The small size runs only the first of each command.
+// Each example with SUMO is a study. The small size runs only the first of each command, and leaves
+// the long search of `retime` to test/programs/retime.ci.test.ts.
 const withSumo = examples
   .filter(({ needs }) => needs === 'SUMO')
-  .filter(({ name }, k, all) => sized(name !== all[k - 1]?.name, true));
+  .filter(({ name }, k, all) => sized(name !== all[k - 1]?.name && name !== 'retime', true));
 const others = examples.filter(
   ({ needs }) => needs && needs !== 'SUMO' && !NEEDS_TESTED_ELSEWHERE.includes(needs),
 );

@@ -18,7 +18,7 @@ import {
 } from '../../tools/bench/forecasts/forecast-evaluation.ts';
 import { externalData } from '../external-data.ts';
 import { timed } from '../machines/signals/shared-intersection/timed-intersection.ts';
-import { sized } from '../size.ts';
+import { sampled, sized } from '../size.ts';
 
 const createDistrictWith = (control: Control): District => {
   const plain = createDistrict(3);
@@ -94,14 +94,16 @@ describe('every lamp change occurs within its forecast bounds, even after preemp
     expect(Math.max(...widths)).toBeLessThanOrEqual(300);
   });
 
-  test.each<[Control, boolean, boolean]>([
-    ['fixed', false, false],
-    ['coordinated', false, false],
-    ['coordinated', true, false],
-    ['coordinated', true, true],
-    ['actuated', true, false],
-    ['adaptive', true, false],
-  ])(
+  test.each(
+    sampled<[Control, boolean, boolean]>(3, [
+      ['fixed', false, false],
+      ['coordinated', false, false],
+      ['coordinated', true, false],
+      ['coordinated', true, true],
+      ['actuated', true, false],
+      ['adaptive', true, false],
+    ]),
+  )(
     'with timing rules under %s control (sensors: %s, actuated coordination: %s)',
     async (control, isSensing, isActuated) => {
       const district = createTimedDistrict(control, isActuated);

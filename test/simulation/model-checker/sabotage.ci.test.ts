@@ -14,7 +14,14 @@ import type * as Explore from '../../../simulation/model-checker/breadth-first-s
 import type * as Worlds from '../../../simulation/model-checker/cluster-state-space.ts';
 import { sized } from '../../size.ts';
 import { type CheckName, type CopiedModels, checks, shippedChecks } from './sabotage-checks.ts';
-import { type Copy, copyCommands, copyOf, original, type Sabotage } from './sabotaged-copy.ts';
+import {
+  type Copy,
+  copyCommands,
+  copyOf,
+  original,
+  type Sabotage,
+  sampledFaults,
+} from './sabotaged-copy.ts';
 
 /**
  * One test case: an injected bug, the model-checking run that must detect it, and the expected
@@ -365,12 +372,15 @@ describe('the unchanged machines', () => {
 });
 
 describe('mutations of the machines', () => {
-  test.each(Object.entries(cases))('%s', async (_, { check, found, ...sabotage }) => {
-    const copy = copyOf(sabotage);
-    const { verdict, wrong } = await runSearch(check, copy);
-    expect(verdict).toBe('violated');
-    expect(wrong).toMatch(found);
-  });
+  test.each(sampledFaults(3, Object.entries(cases)))(
+    '%s',
+    async (_, { check, found, ...sabotage }) => {
+      const copy = copyOf(sabotage);
+      const { verdict, wrong } = await runSearch(check, copy);
+      expect(verdict).toBe('violated');
+      expect(wrong).toMatch(found);
+    },
+  );
 });
 
 describe('`greenwave check`', () => {

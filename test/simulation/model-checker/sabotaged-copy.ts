@@ -10,6 +10,7 @@ import { dirname, join } from 'node:path';
 import { transformSync } from 'rolldown/utils';
 import { onTestFinished } from 'vitest';
 import { removeFolder } from '../../remove-folder.ts';
+import { sampled } from '../../size.ts';
 import { ROOT } from '../../source-text.ts';
 
 /** A code fragment in a source file, and its replacement. */
@@ -88,6 +89,18 @@ const change = (
   }
   sources.set(file, parts.join(by));
   return also ? change(also, sources) : sources;
+};
+
+const isSabotage = (value: unknown): value is Sabotage =>
+  typeof value === 'object' && value !== null && 'replace' in value;
+
+/**
+ * Like `sampled`, for costly tests whose rows are or contain a `Sabotage`. It throws if the fragment
+ * of any row has left the source, so the other rows cannot become outdated unnoticed.
+ */
+export const sampledFaults = <Row>(step: number, rows: readonly Row[]): Row[] => {
+  for (const value of rows.flat()) if (isSabotage(value)) change(value);
+  return sampled(step, rows);
 };
 
 const writeCopy = (sabotage: Sabotage, folders: readonly string[]): string => {

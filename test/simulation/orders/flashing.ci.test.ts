@@ -15,6 +15,7 @@ import {
 import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';
 import { leaderOf } from '../../../simulation/scenarios/workload.ts';
 import { withAmberFlash } from '../../cabinet/amber-flash.ts';
+import { sampled } from '../../size.ts';
 import { LIT_MS } from '../scenarios/shared-scenarios.ts';
 
 /** Starts a simulation that records the current lamps of each intersection. */
@@ -109,7 +110,7 @@ test('an override that switches the lamps off survives a power cut, even without
   expect(city.violations).toEqual([]);
 });
 
-test.each([[2], [3], [4]] as [NodesPerIntersection][])(
+test.each(sampled(2, [[2], [3], [4]] as [NodesPerIntersection][]))(
   'a shared intersection of %i nodes flashes amber only while all its nodes are running',
   async (sharers) => {
     const { city, shows } = startSimulation(createSharedDistrict([sharers, 2]), 83);

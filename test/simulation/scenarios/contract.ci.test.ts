@@ -22,6 +22,7 @@ import {
   progressOf,
 } from '../../../simulation/scenarios/convergence.ts';
 import { leaderOf, proposePlans, requestReads } from '../../../simulation/scenarios/workload.ts';
+import { sampled } from '../../size.ts';
 import { LIT_MS } from './shared-scenarios.ts';
 
 /**
@@ -210,7 +211,7 @@ test.each([0, 1])(
   },
 );
 
-test.each([81, 82, 83])(
+test.each(sampled(3, [81, 82, 83]))(
   'a configuration change reaches all nodes despite message loss and an isolated leader (seed %i)',
   async (seed) => {
     const network = { lossRatio: 0.1, latencyMsMax: 40, duplicationRatio: 0.05 };

@@ -9,9 +9,12 @@ import type { KeyScheme } from '../../../simulation/scenarios/incident-keys.ts';
 import { withOperator } from '../../../simulation/scenarios/incident-operator.ts';
 import { runIncidents } from '../../../simulation/scenarios/incident-run.ts';
 import { type IncidentKind, incidents } from '../../../simulation/scenarios/incidents.ts';
+import { sampled } from '../../size.ts';
 
 /** Each run names its keys and incidents, so that it stays the same when the mix changes. */
-const runs: [nodes: number, seed: number, keys: KeyScheme, kinds: IncidentKind[]][] = [
+type Run = [nodes: number, seed: number, keys: KeyScheme, kinds: IncidentKind[]];
+
+const successions: Run[] = [
   [2, 54, 'none', ['bootApart', 'replaceBoards', 'recover', 'bootApart']],
   [3, 83, 'none', ['recover', 'recover', 'installFromBench', 'submitInvalid']],
   [3, 86, 'none', ['reviveRetired', 'installFromBench', 'installFromBench', 'outliveNodes']],
@@ -25,11 +28,14 @@ const runs: [nodes: number, seed: number, keys: KeyScheme, kinds: IncidentKind[]
   [3, 23, 'shared', ['restoreImage', 'installFromBench', 'recover', 'replaceBoards']],
   [3, 253, 'none', ['restoreImage', 'replaceBoards', 'recover', 'installFromBench']],
   [4, 22, 'none', ['replaceBoards', 'bootApart', 'bootApart', 'bootApart']],
-  [4, 26, 'shared', ['bootApart', 'fillDisk', 'replaceBoards', 'recover']],
+  [4, 39, 'shared', ['installFromBench', 'bootApart', 'outliveNodes', 'submitInvalid']],
   [4, 27, 'none', ['bootApart', 'reviveRetired', 'replaceBoards', 'recover']],
   [4, 31, 'shared', ['outliveNodes', 'replaceBoards', 'restoreImage', 'installFromBench']],
-  [4, 39, 'shared', ['installFromBench', 'bootApart', 'outliveNodes', 'submitInvalid']],
+  [4, 26, 'shared', ['bootApart', 'fillDisk', 'replaceBoards', 'recover']],
   [4, 41, 'shared', ['bootApart', 'reviveRetired', 'recover', 'recover']],
+];
+const runs: Run[] = [
+  ...sampled(4, successions),
   // Each of these fails without one of the rules for start-up and retirement.
   [3, 1, 'holders', ['damageStores']],
   [3, 2, 'none', ['damageAllStores']],

@@ -10,6 +10,7 @@ import type { JournalLine } from '../../../protocol/district/journal/journal.ts'
 import type { Plan } from '../../../protocol/district/plan.ts';
 import { quantile } from '../../../protocol/quantile.ts';
 import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';
+import { sampled } from '../../size.ts';
 
 const SECOND = 1000;
 const MINUTE = 60 * SECOND;
@@ -79,7 +80,7 @@ const deviationsMs = (
   });
 };
 
-test.each([3, 11, 29])(
+test.each(sampled(3, [3, 11, 29]))(
   'an isolated node keeps operating and returns to coordination without violating a minimum time: seed %i',
   async (seed) => {
     const run = createRecordedSimulation(seed, 4, { offsetMsMax: 100_000, driftPpmMax: 0 });

@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { describeOutcome } from '../../../studies/retime-synchro/output/finding.ts';
 import { buildStreetDiagrams } from '../../../studies/retime-synchro/output/planned-diagrams.ts';
 import { generateRandomStreet } from '../../../tools/synchro/random-street.ts';
+import { sampled } from '../../size.ts';
 import { corridor } from '../scenario/corridor-fixture.ts';
 import { compareTimings, directionsOf, listLosses } from './progression-losses.ts';
 import { lock, retime, retimeWith, street } from './street-fixture.ts';
@@ -42,11 +43,13 @@ describe('the rule', () => {
     expect(describeOutcome(result)).toContain('meets the requirements and keeps the progression');
   });
 
-  test.each([
-    ['beside a locked signal', /^(Lock Timings,2),0/m, '$1,1', {}],
-    ['with --lead-lag', '', '', { leadLag: true }],
-    ['with --break-coordination', /^(Lock Timings,4),0/m, '$1,1', { breakCoordination: true }],
-  ])('it holds %s', (_, row, replacement, options) => {
+  test.each(
+    sampled<[string, RegExp | string, string, object]>(2, [
+      ['beside a locked signal', /^(Lock Timings,2),0/m, '$1,1', {}],
+      ['with --lead-lag', '', '', { leadLag: true }],
+      ['with --break-coordination', /^(Lock Timings,4),0/m, '$1,1', { breakCoordination: true }],
+    ]),
+  )('it holds %s', (_, row, replacement, options) => {
     const result = retimeWith(waved.replace(row, replacement), { cycles, ...options });
     expect(listLosses(result)).toEqual([]);
   });
