@@ -16,6 +16,8 @@ const text = (random: Random, { minLength = 0, maxLength = 40, pattern }: Schema
   if (pattern?.includes('{22}')) return 'abcdefghijklmnopqrstuv';
   if (pattern?.includes('{42}')) return 'A'.repeat(43);
   if (pattern?.includes('22[4-9]')) return '239.255.255.250';
+  if (pattern?.includes('[0-5]\\d')) return '06:30';
+  if (pattern?.includes('1[0-2]')) return '12-24';
   if (pattern !== undefined) return `x${Math.floor(random() * 1e6)}`;
   const length = minLength + Math.floor(random() * (Math.min(maxLength, 12) - minLength + 1));
   return Array.from({ length }, () => pick(random, CHARACTERS))
