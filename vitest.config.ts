@@ -83,13 +83,13 @@ const PROJECTS = [
     maxWorkers: isQuick ? 5 : 3,
   },
   // Without isolation, `vi.mock` would miss the modules that an earlier file has loaded, and would
-  // stay in effect for later files.
+  // stay in effect for later files. A test that measures the heap would have to collect theirs too.
   {
     ...node,
     name: 'node:isolated',
     include: [
       'test/{simulation/reference,cli/commands/life-cycle}/**/*.test.ts',
-      'test/{platforms,protocol/cluster/features}.test.ts',
+      'test/{platforms,protocol/cluster/features,simulation/application/*-growth.ci}.test.ts',
     ],
     server: { deps: { external: [COPIES] } },
   },

@@ -8,7 +8,7 @@ import { withDefaults } from '../../../../protocol/district/resolved-district.ts
 import { findUnacceptedTraps } from '../../../../protocol/district/yellow-traps.ts';
 import { createRandom } from '../../../../simulation/district/random.ts';
 import { externalData } from '../../../external-data.ts';
-import { sized } from '../../../size.ts';
+import { sampled, sized } from '../../../size.ts';
 import { CONTROLS, runDisturbed } from './disturbed-signal.ts';
 import { createPlan, drawJunction } from './random-junction.ts';
 
@@ -45,7 +45,7 @@ describe.skipIf(!existsSync(TEMPE))('every layout of Tempe with a permitted turn
     );
     expect(layouts.size).toBeGreaterThan(80);
     // At the small size, the layouts take turns with the controls.
-    const findings = [...layouts.values()].flatMap((signals, k) =>
+    const findings = sampled(3, [...layouts.values()]).flatMap((signals, k) =>
       listSeeds(sized(1, 8)).flatMap((seed) => {
         const signal = signals[seed % signals.length] as (typeof signals)[number];
         const control = CONTROLS[(seed + k) % CONTROLS.length] ?? 'fixed';
