@@ -41,6 +41,9 @@ import type { KnownTarget } from '../registers/register-values.ts';
 import type { CommandHandlers } from './command-handler.ts';
 import { runsNamedPlan } from './plan-ids.ts';
 
+/** A follower acknowledges a part of this size in time even on a narrow link. */
+export const LOAD_PART_BYTES = 60_000;
+
 const planSetOf = ({ planSet }: State): PlanSet => planSet ?? { settings: [], files: [] };
 
 export const changesPlanSet = (command: Command): boolean =>
@@ -108,11 +111,13 @@ const validateEdits = (state: State, edits: readonly PlanEdit[]): string[] => {
   );
 };
 
-const validateLoad = (state: State, { digest, part }: Decoded<'plans.load'>): string[] => {
-  const { digest: loaded, due, loading } = planSetOf(state);
-  if (loaded !== undefined && due !== digest) return ['the running nodes have other plans'];
-  const isNext = part === 0 || (loading?.digest === digest && loading.parts === part);
-  return isNext ? [] : [`part ${part} of the plans is out of order`];
+export const isNextPart = ({ planSet }: State, { digest, part }: Decoded<'plans.load'>): boolean =>
+  part === 0 || (planSet?.loading?.digest === digest && planSet.loading.parts === part);
+
+const validateLoad = (state: State, command: Decoded<'plans.load'>): string[] => {
+  const { digest, due } = planSetOf(state);
+  if (digest !== undefined && due !== command.digest) return ['the running nodes have other plans'];
+  return isNextPart(state, command) ? [] : [`part ${command.part} of the plans is out of order`];
 };
 
 /** Lists the nodes whose files differ from `digest`. Before the first load, only reports are known. */
@@ -125,8 +130,10 @@ const listOtherFiles = (state: State, digest: string): PlanSet['files'] => {
   return known.filter((one) => one.digest !== digest);
 };
 
-const applyLoad = (state: State, command: Decoded<'plans.load'>): State => {
-  const { digest, part, isLast, intersections } = command;
+const withoutValue = ({ value: _, isEdited: __, ...name }: StoredSetting): PlanSetting => name;
+
+export const applyLoad = (state: State, command: Decoded<'plans.load'>): State => {
+  const { digest, part, isLast, intersections, loads } = command;
   const planSet = planSetOf(state);
   const loaded = [...((part > 0 && planSet.loading?.settings) || []), ...command.settings];
   if (!isLast) {
@@ -135,7 +142,10 @@ const applyLoad = (state: State, command: Decoded<'plans.load'>): State => {
   }
   const settings = indexSettings(planSet.settings);
   const changed: PlanSetting[] = [];
-  for (const [key, setting] of indexSettings(loaded)) {
+  // Another cluster sends all its settings, and the registers decide about its edited ones.
+  const removed = loads === undefined ? [] : planSet.settings.map(withoutValue);
+  for (const [key, setting] of indexSettings<StoredSetting>([...removed, ...loaded])) {
+    if (setting.isEdited) continue;
     const present = settings.get(key);
     const isSame = hasSameValue(present, setting);
     if (present?.isEdited && !isSame) continue;
@@ -148,6 +158,7 @@ const applyLoad = (state: State, command: Decoded<'plans.load'>): State => {
     planSet: {
       settings: [...settings.values()],
       digest,
+      loads: loads ?? (planSet.loads ?? 0) + 1,
       ...(intersections && { intersections }),
       files: listOtherFiles(state, digest),
     },
@@ -206,10 +217,23 @@ export const planSetHandlers: CommandHandlers<'plans.edit' | 'plans.load' | 'pla
 const listEdited = ({ planSet }: State): StoredSetting[] =>
   planSet?.settings.filter(({ isEdited }) => isEdited) ?? [];
 
+const withoutMark = ({ isEdited: _, ...setting }: StoredSetting): PlanSetting => setting;
+
+/** The value stays, as one from the files. */
+const endEdit = (state: State, [, ...path]: Target): State => {
+  const { planSet } = state;
+  if (!planSet) return state;
+  const key = JSON.stringify(path);
+  const settings = planSet.settings.map((one) =>
+    one.isEdited && keyOfSetting(one) === key ? withoutMark(one) : one,
+  );
+  return { ...state, planSet: { ...planSet, settings } };
+};
+
 export const planSettingRegister: RegisterDefinition = {
   putInForce: (state, { target, command }) => {
     const edit = command?.kind === 'plans.edit' && findEdit(command.settings, target);
-    return edit ? applyEdits(state, [edit]) : state;
+    return edit ? applyEdits(state, [edit]) : endEdit(state, target);
   },
   // A plan may time an intersection that is not on the roster.
   retire: (state) => state,

@@ -7,6 +7,7 @@ import type { RegisterKind } from '../../../protocol/district/log/log-commands.t
 import type { RegisterDefinition } from '../registers/register-definition.ts';
 import { preemptionRegister } from './calls.ts';
 import { timingRegister } from './contract.ts';
+import { planFileRegister } from './loaded-plans.ts';
 import { planSettingRegister } from './plan-set.ts';
 import { planRegister } from './plans.ts';
 import { timetableRegister } from './timetables.ts';
@@ -20,4 +21,5 @@ export const REGISTERS: Record<
   timing: timingRegister,
   preemption: preemptionRegister,
   planSetting: planSettingRegister,
+  planFile: planFileRegister,
 };

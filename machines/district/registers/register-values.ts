@@ -36,9 +36,9 @@ type Version = readonly Position[];
 export const registerKeyOf = ({ target }: { readonly target: Target }): string =>
   JSON.stringify(target);
 
-/** True for a description that a node took from its district file. */
+/** True for a description, or for plans, that a node took from its district file. */
 export const isFile = ({ command }: Value): boolean =>
-  decodeCommand(command).kind === 'member.admit';
+  command.kind === 'plans.load' || decodeCommand(command).kind === 'member.admit';
 
 /** True if a value has expired, or was dropped because it no longer fitted. */
 export const hasEnded = ({ leftMs }: Write): boolean => leftMs === 0;

@@ -21,7 +21,7 @@ import {
 import { isCommonFeature } from '../../../protocol/district/log/features.ts';
 import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import { keyOfSetting } from '../../../protocol/district/log/plan-settings.ts';
-import { reportedDigestOf } from '../../district/commands/plan-set.ts';
+import { LOAD_PART_BYTES, reportedDigestOf } from '../../district/commands/plan-set.ts';
 import { type PlanFile, readPlanFile } from '../../district/commands/plan-sources.ts';
 import { applyEventToState, initialState } from '../../district/replicated-state/apply-command.ts';
 
@@ -29,8 +29,6 @@ import { applyEventToState, initialState } from '../../district/replicated-state
 const SETTLE_MS = 2_000;
 /** In a district that has loaded no plans, the leader's load usually makes a report unnecessary. */
 const FIRST_REPORT_MS = 4_000;
-/** A follower acknowledges a part of this size in time even on a narrow link. */
-const PART_BYTES_MAX = 60_000;
 
 export interface SeedingInput {
   readonly id: string;
@@ -81,7 +79,7 @@ const buildLoad = ({ file, state }: Context): Command[] => {
     isEdited && hasSameValue(setting, filed.get(keyOfSetting(setting))) ? setting : [],
   );
   const changed = diffSettings(stored, toSettings(file)).map(({ after }) => after);
-  const parts = batchSettings([...changed, ...confirmed], PART_BYTES_MAX);
+  const parts = batchSettings([...changed, ...confirmed], LOAD_PART_BYTES);
   return parts.map((settings, part) => {
     const isLast = part === parts.length - 1;
     const intersections = isLast && file.intersections && [...file.intersections];

@@ -337,7 +337,8 @@ export const commandTable = {
    * Loads the plans and the schedule from the leader's district file, whose plans have this `digest`.
    * It is valid once for a district that has loaded none, and then for a digest that is due
    * (`plans.report`). The parts, numbered from 0, take effect together with the last one. A setting
-   * that an operator has edited keeps its value.
+   * that an operator has edited keeps its value. In a merge, the command has all settings of the other
+   * cluster, and the number of its `loads`.
    */
   'plans.load': defineCommand({
     schema: Type.Object(planLoadFields),
@@ -683,6 +684,7 @@ export const REGISTER_KINDS = [
   'timing',
   'preemption',
   'planSetting',
+  'planFile',
 ] as const;
 export type RegisterKind = (typeof REGISTER_KINDS)[number];
 

@@ -93,7 +93,8 @@ export const planLoadFields = {
   part: count,
   isLast: Type.Boolean(),
   ...leaderTimeField,
-  settings: Type.Array(planSettingSchema),
+  settings: Type.Array(storedSettingSchema),
+  loads: Type.Optional(count),
   intersections: Type.Optional(fileIntersections),
 };
 
@@ -107,19 +108,20 @@ export const planSetSchema = Type.Object(
   {
     settings: Type.Array(storedSettingSchema),
     digest: Type.Optional(digest),
+    loads: Type.Optional(count),
     intersections: Type.Optional(fileIntersections),
     files: Type.Array(Type.Object({ node: nameSchema, digest }), {
       description: 'The nodes whose district file has plans with another digest.',
     }),
     due: Type.Optional(digest),
     loading: Type.Optional(
-      Type.Object({ digest, parts: count, settings: Type.Array(planSettingSchema) }),
+      Type.Object({ digest, parts: count, settings: Type.Array(storedSettingSchema) }),
     ),
   },
   {
     title: 'Plan set',
     description:
-      'The named plans and the schedule. `digest` is that of the files from which they were last loaded. `due` is a new digest that all running nodes have reported, and `loading` has the parts of an unfinished load.',
+      'The named plans and the schedule. `digest` is that of the files from which they were last loaded, and `loads` counts the loads. `due` is a new digest that all running nodes have reported, and `loading` has the parts of an unfinished load.',
   },
 );
 export type PlanSet = Static<typeof planSetSchema>;

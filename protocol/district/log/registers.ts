@@ -27,7 +27,7 @@ export const targetSchema = Type.Array(Type.String({ maxLength: 210 }), {
   minItems: 1,
   maxItems: 4,
   description:
-    'Names a register by its kind and subject, such as `description` and an intersection; `order`, an intersection, and `lamps` or a kind with its target; `node`, a node and a store; `preemption` and an id; `planSetting` and the kind, plan and intersection of a setting; `plan`; `timetable`; or `timing`.',
+    'Names a register by its kind and subject, such as `description` and an intersection; `order`, an intersection, and `lamps` or a kind with its target; `node`, a node and a store; `preemption` and an id; `planSetting` and the kind, plan and intersection of a setting; `planFile` and the part of a load; `plan`; `timetable`; or `timing`.',
 });
 export type Target = Static<typeof targetSchema>;
 

@@ -25,13 +25,13 @@ const createFile = (nsS: number) => ({
   holidays: ['12-25'],
 });
 const file = createFile(20);
-const load = (plans: PlanFields) =>
+const load = (plans: PlanFields, before: PlanFields = {}) =>
   ({
     kind: 'plans.load',
     digest: digestPlans(plans),
     part: 0,
     isLast: true,
-    settings: [...toSettings(plans)],
+    settings: diffSettings(toSettings(before), toSettings(plans)).map(({ after }) => after),
   }) satisfies Command;
 const report = (node: string, plans: PlanFields, absent: string[] = []): Command => ({
   kind: 'plans.report',
@@ -40,7 +40,11 @@ const report = (node: string, plans: PlanFields, absent: string[] = []): Command
   absent,
 });
 const distribute = (state: State, plans: PlanFields) =>
-  run(state, ...['n1', 'n2', 'n3'].map((node) => report(node, plans)), load(plans));
+  run(
+    state,
+    ...['n1', 'n2', 'n3'].map((node) => report(node, plans)),
+    load(plans, { plans: [createPlan('PM', 18)] }),
+  );
 const applyFile = (state: State, plans: PlanFields): Command => ({
   kind: 'plans.edit',
   settings: toEdits(diffSettings(agreedSettingsOf(state), toSettings(plans))),
@@ -189,12 +193,23 @@ describe('a merge', () => {
   test('does not bring back an edit that the files have superseded', () => {
     const edited = run(loaded, editSplit('AM', 'x1', 21));
     const later = [21, 24].map(createFile).reduce(distribute, edited);
-    expect(listAgreedSplits(merge(later, recover(edited, 'b')), 'AM')).toEqual([24, 24, 24]);
+    for (const state of mergeBothWays(later, recover(edited, 'b')))
+      expect(listAgreedSplits(state, 'AM')).toEqual([24, 24, 24]);
+  });
+
+  test('keeps the later load, however many parts it has, and the other cluster’s edit', () => {
+    const more = Array.from({ length: 300 }, (_, k) => createPlan(`event${k}`, 20));
+    const later = distribute(loaded, { plans: [createPlan('AM', 24), ...more] });
+    for (const state of mergeBothWays(later, run(other, editSplit('AM', 'x2', 22)))) {
+      expect(listAgreedSplits(state, 'AM')).toEqual([24, 22, 24]);
+      expect(agreedPlansOf(state).plans.slice(1)).toEqual(more);
+    }
   });
 
   test('holds back an edit without a valid signature', () => {
-    const state = merge(loaded, run(other, editSplit('AM', 'x1', 22)), { isSigned: () => false });
-    expect(listAgreedSplits(state, 'AM')).toEqual([20, 20, 20]);
+    const theirs = run(distribute(other, createFile(24)), editSplit('AM', 'x1', 22));
+    const state = merge(loaded, theirs, { isSigned: () => false });
+    expect(listAgreedSplits(state, 'AM')).toEqual([20, 24, 24]);
     expect(state.registers?.held).toHaveLength(1);
   });
 });

@@ -6,6 +6,7 @@ import type { StateTransferVersion } from '../../../../protocol/cluster/merge-me
 import { isVacant } from '../../../../protocol/cluster/roster.ts';
 import type { State } from '../../../../protocol/district/log/log-commands.ts';
 import { listFileValues, toDescription, toFileValue } from '../../commands/file-values.ts';
+import { isSupersededLoad } from '../../commands/loaded-plans.ts';
 import { listNewHistory } from '../../history/merging.ts';
 import {
   isFile,
@@ -40,7 +41,9 @@ export const buildEntry = (state: State, part: ReceivedPart): MergeCommand | und
   const known = new Set(own.map(identify));
   const isTrusted = (value: Value) =>
     isFile(value) || !unverified.includes(value.id) || known.has(identify(value));
-  const added = listNewValues(own, toValues(part.records));
+  const added = listNewValues(own, toValues(part.records)).filter(
+    ({ command }) => !isSupersededLoad(state, command),
+  );
   const held = listNewValues(
     toValues(registers.held),
     added.filter((value) => !isTrusted(value)),

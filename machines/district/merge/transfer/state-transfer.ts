@@ -17,6 +17,7 @@ import type { Merges, Receipt } from '../../../../protocol/district/log/merge-re
 import type { Snapshot } from '../../../../protocol/district/log/stored-log.ts';
 import { weighRoster } from '../../../cluster/merge/merge-direction.ts';
 import { listFileValues } from '../../commands/file-values.ts';
+import { listLoadedValues } from '../../commands/loaded-plans.ts';
 import { mergesOf } from '../../commands/merge-records.ts';
 import { identifyOrder, isTimed, toOrder, withSuspended } from '../../commands/overrides.ts';
 import { splitEntry } from '../../history/merging.ts';
@@ -47,13 +48,15 @@ export const listCommandValues = ({ state, group, term, index }: Source): Value[
     ? toValues([...state.registers.records, ...state.registers.held])
     : inheritValues(state, { cluster: group, term, count: index });
 
+const listFiles = (state: State): Value[] => [...listFileValues(state), ...listLoadedValues(state)];
+
 /** Measures how established a cluster is, which decides only how many nodes have to move. */
 export const computeWeight = (source: Source): number =>
   weighRoster(source.state.members) + (listCommandValues(source).length > 0 ? 1 : 0);
 
 export const versionOf = (source: Source): StateTransferVersion => {
   const { state, term, index } = source;
-  const values = [...listCommandValues(source), ...listFileValues(state)];
+  const values = [...listCommandValues(source), ...listFiles(state)];
   const content = values.map((value) => [value.id, value.target, hasEnded(value)]);
   // With the number of records, a node that takes over a state transfer invalidates its own.
   const digest = digestOf([content, state.history?.at(-1), mergesOf(state).records]);
@@ -126,7 +129,7 @@ export interface PartOptions {
 /** Divides a state transfer. Overrides come first, so that no description arrives without them. */
 export const buildParts = (source: Source, { countdowns }: PartOptions): Part[] => {
   const { state } = source;
-  const values = [...listCommandValues(source), ...(source.lacksFiles ? [] : listFileValues(state))]
+  const values = [...listCommandValues(source), ...(source.lacksFiles ? [] : listFiles(state))]
     .map(({ keptBy: _, ...value }) => value)
     .sort(byKind);
   const parts: Part[] = [];
