@@ -4,8 +4,9 @@
  */
 import { expect, test } from 'vitest';
 import { simulate } from '../../../simulation/scenarios/run-seed.ts';
+import { sampled } from '../../size.ts';
 
-test.each([true, false])(
+test.each(sampled(2, [true, false]))(
   'random operator overrides violate no invariant (shared intersections: %s)',
   async (shared) => {
     const shown = new Set<string>();
