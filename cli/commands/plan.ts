@@ -74,9 +74,8 @@ interface Options extends CommandOptions, ForceOption {
 /** The options, with the district file as the operator gave it. */
 type Request = Options & { readonly file: string | undefined };
 
-const EDITS = ['cycle', 'offset', 'split'];
 /** The options that change, select or limit one plan. */
-const OF_ONE_PLAN = [...EDITS, 'plan', 'for'];
+const OF_ONE_PLAN = ['cycle', 'offset', 'split', 'plan', 'for'];
 
 export const planCommand: ClusterCommand = new ClusterCommand('plan', { toleratesMistakes: true })
   .usage(
@@ -130,13 +129,12 @@ export const planCommand: ClusterCommand = new ClusterCommand('plan', { tolerate
     ),
   )
   .addOption(forceOption())
-  .addOption(csvOption().conflicts([...EDITS, 'for', 'automatic', 'apply', 'export']))
+  .addOption(csvOption().conflicts([...OF_ONE_PLAN, 'automatic', 'apply', 'export']))
   .addOptions(auditOptions())
   .addOptions(operatorOptions())
   .document({
     notes: [
-      'Without a change, the command prints the timing sheet in force. With `--csv`, `--plan` limits ' +
-        'the sheet to one plan.',
+      'Without a change, the command prints the timing sheet in force.',
       '`--cycle`, `--offset` and `--split` change a plan whenever it runs, and the schedule goes on. ' +
         'The other stages share the remaining time in the same proportions as before, and never get ' +
         'less than their minimum. The command prints every old and new value.',
@@ -201,7 +199,7 @@ Active plan: progression.t1.2`,
     if (options.automatic) return release(request);
     if (file !== undefined && !options.csv && (districtFile !== undefined || !isDistrictFile(file)))
       return runFile(file, { ...options, file: districtFile });
-    if (options.plan !== undefined && !options.csv) return runNamedPlan(options.plan, request);
+    if (options.plan !== undefined) return runNamedPlan(options.plan, request);
     if (options.for !== undefined)
       throw new OperatorError('--for needs a plan file, --plan, --cycle, --offset or --split');
     return printTimingSheet(await planCommand.selectDistrict(file), request);

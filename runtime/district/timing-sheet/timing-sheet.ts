@@ -129,12 +129,3 @@ export const buildTimingSheet = (source: SheetSource): TimingSheet => {
     signals: source.intersections.map(buildSignal),
   };
 };
-
-/** Returns the sheet with the timings of one plan only. */
-export const selectSheetPlan = (sheet: TimingSheet, plan: string): TimingSheet => ({
-  ...sheet,
-  signals: sheet.signals.map((signal) => ({
-    ...signal,
-    plans: signal.plans.filter((one) => one.plan === plan),
-  })),
-});
