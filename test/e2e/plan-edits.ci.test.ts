@@ -1,6 +1,6 @@
 /**
- * Changes a split on real nodes with keys and bulb files, and undoes that. Each takes one command and
- * no restart, and the bulbs then agree with the printed timing sheet.
+ * Changes a split on real nodes with keys and bulb files, and undoes that. Each takes one command
+ * and no restart, and the bulbs then agree with the printed timing sheet.
  */
 import { readFileSync, statSync } from 'node:fs';
 import { afterAll, expect, test, vi } from 'vitest';
@@ -48,7 +48,7 @@ const greenwave = async (line: string, key = 'admin', exitCode = 0) => {
   return command.stdout + (code === 0 ? '' : command.stderr);
 };
 
-/** Times the greens of x2 by the modification times of its bulb files, which a slow poll cannot distort. */
+/** Times the greens of x2 by the mtimes of its bulb files, which a slow poll cannot distort. */
 const watchGreens = () => {
   const startsMs = new Map<string, number>();
   const greensS = new Map<string, number>();
