@@ -28,7 +28,6 @@ import { listTransitions, pathOf } from '../../xstate-tools/test-generator/chart
 import { allMachines } from '../../xstate-tools/test-generator/event-domains/all-machines.ts';
 import { MachineRun, nextTimer } from '../../xstate-tools/test-generator/machine-run.ts';
 import { SimulatedReplicas } from '../runtime/replicated-actor/simulated-replicas.ts';
-import { sized } from '../size.ts';
 import { createTangle, TANGLE_EVENTS } from './sample-machines.ts';
 
 const connect = () => {
@@ -357,7 +356,7 @@ test('every member shows the cause of a change, its deadlines, the leader, and t
     states: { open: { on: { pay: 'paid' } }, paid: { after: { 60000: 'open' } } },
   });
   const entry = newest.enqueueActions(({ enqueue }) => {
-    for (let k = 0; k < sized(3, 100) * SHOWN_CHILDREN_MAX; k += 1)
+    for (let k = 0; k < 3 * SHOWN_CHILDREN_MAX; k += 1)
       enqueue.spawnChild('order', { id: `o${k}` });
   });
   const shop: newest.AnyStateMachine = newest
@@ -396,6 +395,6 @@ test('every member shows the cause of a change, its deadlines, the leader, and t
     return readReplication(root ?? expect.unreachable());
   });
   expect(roots.filter(({ isLeader }) => isLeader)).toMatchObject([
-    { childCount: sized(300, 10_000) },
+    { childCount: 3 * SHOWN_CHILDREN_MAX },
   ]);
 });

@@ -56,10 +56,10 @@ const Siblings = ({ model, parentId, childrenById }: SiblingsProps) => {
   const childCount =
     parent && statusOf(parent) === 'active' ? readReplication(parent).childCount : 0;
   const unlistedCount =
-    childCount - siblings.filter((actor) => statusOf(actor) === 'active').length;
+    childCount - siblings.filter((actor) => statusOf(actor) !== 'stopped').length;
   return (
     <ul>
-      {unlistedCount > 0 && <li class="faint">{unlistedCount} more appear when they change</li>}
+      {unlistedCount > 0 && <li class="faint">{unlistedCount} more without recent change</li>}
       {earlier.size > 0 && (
         <li>
           <button
