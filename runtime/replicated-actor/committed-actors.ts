@@ -18,6 +18,7 @@ import type { DescribedLogic, ReplicationDetails } from '../../protocol/replicat
 import { migrateOrigin } from './activity-migration.ts';
 import type { ActorKeys } from './actor-keys.ts';
 import { type ActorSnapshot, isMachineState, linkSnapshot } from './actor-node.ts';
+import { type ChildList, changeChildren, type ListChange } from './child-list.ts';
 import { isOfKind, type Migrate, type RestoredActor, restoreActor } from './migration.ts';
 import { findLogic, ROOT_KEY, type StoredActor } from './stored-machine.ts';
 import { parseStored, type StoredRef } from './stored-value.ts';
@@ -42,7 +43,7 @@ interface View {
   readonly parent: View | undefined;
   readonly scope: AnyActorScope;
   snapshot: ActorSnapshot;
-  children: Record<string, AnyActorRef>;
+  children: ChildList;
   /** The event that brings the snapshot. */
   event?: AnyEventObject;
   hasEnded?: boolean;
@@ -123,14 +124,10 @@ export class CommittedActors {
     const { restored, removed } = this.#restoreChanges(state);
     this.#state = state;
     const changed = new Set<View>();
-    const relisted = new Set<View>();
+    const listChanges = new Map<View, ListChange[]>();
     const relist = ({ parent, scope: { self } }: View, isListed: boolean) => {
-      if (!parent || isListed === (parent.children[self.id] === self)) return;
-      // XState also copies the list of children whenever it changes.
-      if (!relisted.has(parent)) parent.children = { ...parent.children };
-      relisted.add(parent);
-      if (isListed) parent.children[self.id] = self;
-      else delete parent.children[self.id];
+      if (parent && isListed !== (parent.children[self.id] === self))
+        listChanges.getOrInsert(parent, []).push(isListed ? [self.id, self] : [self.id]);
     };
     for (const key of removed) {
       const view = this.#views.get(key);
@@ -151,6 +148,9 @@ export class CommittedActors {
       changed.add(view);
       relist(view, !committed.stored.isUnlisted);
     }
+    for (const [view, changes] of listChanges)
+      view.children = changeChildren(view.children, changes);
+    const relisted = new Set(listChanges.keys());
     for (const key of this.#lastTexts.keys())
       if (!this.#views.has(key)) this.#lastTexts.delete(key);
     for (const view of changed) {
