@@ -35,7 +35,8 @@ const shop = setup({ actors: { order } }).createMachine({
     // A client repeats a request whose outcome is unknown, so a known id places no second order.
     place: {
       actions: enqueueActions(({ event: { id, cents }, self, enqueue }) => {
-        if (!self.getSnapshot().children[id]) enqueue.spawnChild('order', { id, input: { id, cents } });
+        if (!self.getSnapshot().children[id])
+          enqueue.spawnChild('order', { id, input: { id, cents } });
       }),
     },
     remove: { actions: stopChild(({ event }) => event.id) },

@@ -113,7 +113,10 @@ const usual = {
         hours: { from: 'a', to: 'x', days: ['x'] },
       },
     ],
-    intersections: ['x'],
+    timetable: {
+      week: [1, 1, 1, 1, 1, 1, 1], tables: [{ number: 1, switches: [{ minute: 1, plan: 'x' }] }],
+    },
+    holidays: ['x'], intersections: ['x'],
   },
   'genesis.formed': {
     type: 'genesis.formed', group: 'g',
@@ -130,7 +133,7 @@ const usual = {
     part: 0, isLast: false, records: [], roster: [], history: [], from: 'z', group: 'g',
     incarnation: 1, bytes: 100,
   },
-  'node.resigning': { type: 'node.resigning' },
+  'node.resigning': { type: 'node.resigning', successors: [] },
   'node.stopping': { type: 'node.stopping' },
   'replica.ack': {
     type: 'replica.ack', from: 'a', group: 'g', incarnation: 1, bytes: 100, term: 1, store: 'sa',
@@ -292,8 +295,12 @@ const events = {
   'election.elected, term 2': { ...usual['election.elected'], term: 2 },
   'election.elected, term 3': { ...usual['election.elected'], term: 3 },
   'election.lost, reason r': { ...usual['election.lost'], reason: 'r' },
+  'enrolment.replanned, holidays none': { ...usual['enrolment.replanned'], holidays: [] },
   'enrolment.replanned, intersections none': { ...usual['enrolment.replanned'], intersections: [] },
   'enrolment.replanned, plans none': { ...usual['enrolment.replanned'], plans: [] },
+  'enrolment.replanned, timetable 1 1 1 1 1 1 1 none': {
+    ...usual['enrolment.replanned'], timetable: { week: [1, 1, 1, 1, 1, 1, 1], tables: [] },
+  },
   'genesis.formed, no voters': { type: 'genesis.formed', group: 'g' },
   'genesis.formed, voters a b': {
     ...usual['genesis.formed'], voters: [{ node: 'a', store: 'sa' }, { node: 'b', store: 'sb' }],
@@ -339,6 +346,7 @@ const events = {
   },
   'merge.part, part 2': { ...usual['merge.part'], part: 2 },
   'merge.part, store other': { ...usual['merge.part'], store: 'other' },
+  'node.resigning, successors x': { ...usual['node.resigning'], successors: ['x'] },
   'replica.ack, from b, store sb': { ...usual['replica.ack'], from: 'b', store: 'sb' },
   'replica.ack, from c, index 0, store sc': {
     ...usual['replica.ack'], store: 'sc', index: 0, from: 'c',
@@ -1377,8 +1385,10 @@ given('a node; genesis.formed', `
 
 given('a node; genesis.formed, no voters', `
   in catchingUp
-  enrolment.replanned, intersections none → stays; planIds = [x]
   enrolment.replanned, plans none → stays; planIds = []
+  enrolment.replanned, timetable 1 1 1 1 1 1 1 none → stays; planIds = [x]
+  enrolment.replanned, holidays none → stays; planIds = [x]
+  enrolment.replanned, intersections none → stays; planIds = [x]
   storage.written, owner other → stays
   replica.propose, command district.dismiss z → stays
     says wire.send {to: a, message: replica.answer {ticket: 0, problems: [this node is not the
@@ -1437,6 +1447,7 @@ given('a node; genesis.formed, no voters', `
   replica.nack → stays
   replica.nack, isMember false, no lost → stays
   replica.fetch → stays
+  node.resigning → stays
   replica.request → stays
     says replica.answered {owner: x, ticket: 1, problems: [no leader is known], transient: true}
   merge.part → stays
@@ -1605,6 +1616,11 @@ given('a node; genesis.formed; election.elected', `
       "{\\"voters\\":[{\\"node\\":\\"a\\",\\"store\\":\\"sa\\"},{\\"node\\":\\"b\\",\\"store\\":\\"sb\\"},{\\"node\\":\\"c\\",\\"store\\":\\"sc\\"}],\\"members\\":[]}"};
       servedBefore = []
   node.stopping → draining.waiting
+    says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
+      1}}}], commit: 0}}
+    drain of draining.waiting in 250 ms
+  node.resigning, successors x → draining.waiting
     says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
       [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
       1}}}], commit: 0}}
@@ -1798,6 +1814,11 @@ given('a node; genesis.formed; replica.prepare, from c', `
 given('a node; genesis.formed, no voters; election.elected', `
   in primary
   node.stopping → draining.drained
+    says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
+      1}}}], commit: 0}}
+    says replica.drained {holders: []}
+  node.resigning, successors x → draining.drained
     says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
       [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
       1}}}], commit: 0}}
@@ -2085,8 +2106,10 @@ given('a node; genesis.formed; election.elected × 2', `
 
 given('a node; genesis.formed; election.elected; node.stopping', `
   in draining.waiting
-  enrolment.replanned, intersections none → stays; planIds = [x]
   enrolment.replanned, plans none → stays; planIds = []
+  enrolment.replanned, timetable 1 1 1 1 1 1 1 none → stays; planIds = [x]
+  enrolment.replanned, holidays none → stays; planIds = [x]
+  enrolment.replanned, intersections none → stays; planIds = [x]
   storage.written, ticket 1 → stays; durable = 1; writes = []
   storage.written → stays
   storage.written, owner other, ticket 1 → stays
@@ -2627,7 +2650,7 @@ given('a node; genesis.formed; election.elected; storage.written, ticket 1; repl
   election.elected, leader a, term 2 → backup; term = 2; leader = a
   election.elected, leader a → backup; leader = a
   node.stopping → draining.drained; says replica.drained {holders: [a]}
-  node.resigning → draining.drained; says replica.drained {holders: [a]}
+  node.resigning, successors x → draining.drained; says replica.drained {holders: [a]}
   replica.ack, from c, index 0, store sc → stays
   replica.ack, from c, store sc → stays; followers.c = {store: sc, match: 1, beatIndex: -1}
   replica.request, command voters.change (2) → stays
@@ -2836,7 +2859,7 @@ given('a node; genesis.formed; election.elected; replica.request × 3', `
     sent = 4; ticket = 3; writes = [{ticket: 1, index: 1}, {ticket: 2, index: 2}, {ticket: 3, index:
       4}]
     drain of draining.waiting in 250 ms
-  node.resigning → draining.waiting
+  node.resigning, successors x → draining.waiting
     says replica.appended {index: 4, term: 1, matched: 4, commit: 0}
     says storage.write {owner: replica, ticket: 3, puts: [{key: log/000000000003, value: {term: 1,
       command: {kind: timetable.set}}}, {key: log/000000000004, value: {term: 1, command: {kind:
