@@ -1,6 +1,6 @@
 /**
- * Derives one `snapshot.children` from the previous one. Copying a list of 10,000 takes milliseconds, so
- * a long list is a `Proxy` of an earlier list and the changes since. It is copied only after many
+ * Derives one `snapshot.children` from the previous one. Copying a list of 10,000 takes milliseconds,
+ * so a long list is a `Proxy` of an earlier list and the changes since. It is copied only after many
  * changes, or when somebody enumerates it.
  */
 import type { AnyActorRef } from 'xstate';

@@ -36,6 +36,11 @@ const FILES_OF_DETAILS = [
   'runtime/files/json-text.ts',
   // The reasons of `cluster.notSent`
   'runtime/cluster-member/member-exchange.ts',
+  // The reasons of "… was rejected"
+  'runtime/replicated-actor/actor-system.ts',
+  'runtime/replicated-actor/legacy-format.ts',
+  // The reasons of an undo, and of "entry … cannot be undone"
+  'runtime/district/history/',
   // The reasons of "lost the leader"
   'machines/cluster/consensus/election-setup.ts',
   // The reasons of "rejected by the lamp driver"

@@ -13,8 +13,6 @@ import { countChars, entriesAfter } from './log.ts';
 /** The limit on entries is the larger of this, and one for each such part of the previous snapshot. */
 const COUNT_LIMIT_MIN = 256;
 const SNAPSHOT_CHARS_PER_ENTRY = 2_500;
-/** Measuring a long log takes time, so it is done only at every so many entries. */
-const MEASURING_INTERVAL = 16;
 /** The size limit is the larger of this length and a multiple of the previous snapshot's. */
 const SIZE_LIMIT_CHARS_MIN = 1_000_000;
 const EXPANSION_FACTOR = 4;
@@ -35,8 +33,8 @@ export const planCompaction = (
     COUNT_LIMIT_MIN,
     Math.floor(countChars(base) / SNAPSHOT_CHARS_PER_ENTRY),
   );
-  if (count > COUNT_LIMIT_MIN && count < countMax && count % MEASURING_INTERVAL > 0)
-    return undefined;
+  // A longer log is measured less often, so that the mean cost of a commit does not grow with it.
+  if (count < countMax && count % Math.ceil(count / COUNT_LIMIT_MIN)) return undefined;
   const chars = entriesAfter(log, base.index, count).reduce((sum, one) => sum + countChars(one), 0);
   const charsMax = Math.max(SIZE_LIMIT_CHARS_MIN, EXPANSION_FACTOR * countChars(base));
   if (count < countMax && chars < charsMax) return undefined;

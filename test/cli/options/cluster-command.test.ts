@@ -10,6 +10,7 @@ const EXCEPTIONS = {
   node: 'starts a node',
   ntcip: 'starts a node',
   conform: 'emulates the other members itself',
+  recover: 'reads a stopped store',
   'key init': 'only writes files',
 };
 
