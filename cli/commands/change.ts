@@ -79,8 +79,10 @@ export const changeCommand: ClusterCommand = new ClusterCommand('change', {
         (session) => proposeChange(session.state(), next),
       );
       const text = formatChangeProposal(result);
-      if (refusal === undefined) return finish(0, result, text);
-      return finish(0, { ...result, refusal }, `${text}\nthe change would be refused: ${refusal}`);
+      const reason = refusal ?? result.unfitEdits?.join('\n');
+      if (reason === undefined) return finish(0, result, text);
+      const refused = `${text}\nthe change would be refused: ${reason}`;
+      return finish(0, { ...result, refusal: reason }, refused);
     }
     const { result, finish } = await runInDistrict(district, options, {
       file,

@@ -21,26 +21,40 @@ const parseNamedSeconds = (text: string, form: string) =>
     return { name, seconds };
   });
 
+const refuseRepeated = <Item>(items: Item[], nameOf: (item: Item) => string): Item[] => {
+  for (const [name, given] of Map.groupBy(items, nameOf))
+    if (given.length > 1) throw new InvalidArgumentError(`${name} is given twice; remove one.`);
+  return items;
+};
+
 /** Parses the value of `--offset`, which is repeatable. */
-export const parseOffsets = (text: string, previous: Offsets = []): Offsets => [
-  ...previous,
-  ...parseNamedSeconds(text, 'INTERSECTION=SECONDS').map(({ name, seconds }) => ({
-    intersection: name,
-    offsetS: seconds,
-  })),
-];
+export const parseOffsets = (text: string, previous: Offsets = []): Offsets =>
+  refuseRepeated(
+    [
+      ...previous,
+      ...parseNamedSeconds(text, 'INTERSECTION=SECONDS').map(({ name, seconds }) => ({
+        intersection: name,
+        offsetS: seconds,
+      })),
+    ],
+    ({ intersection }) => intersection,
+  );
 
 /**
  * Parses the value of `--split`. The last colon in each name separates the intersection from the
  * phase or stage.
  */
-export const parseSplits = (text: string, previous: Splits = []): Splits => [
-  ...previous,
-  ...parseNamedSeconds(text, 'INTERSECTION:PHASE=SECONDS').map(({ name, seconds }) => {
-    const at = name.lastIndexOf(':');
-    if (at <= 0 || at === name.length - 1) {
-      throw new InvalidArgumentError(`"${name}" must have the form INTERSECTION:PHASE.`);
-    }
-    return { intersection: name.slice(0, at), stage: name.slice(at + 1), splitS: seconds };
-  }),
-];
+export const parseSplits = (text: string, previous: Splits = []): Splits =>
+  refuseRepeated(
+    [
+      ...previous,
+      ...parseNamedSeconds(text, 'INTERSECTION:PHASE=SECONDS').map(({ name, seconds }) => {
+        const at = name.lastIndexOf(':');
+        if (at <= 0 || at === name.length - 1) {
+          throw new InvalidArgumentError(`"${name}" must have the form INTERSECTION:PHASE.`);
+        }
+        return { intersection: name.slice(0, at), stage: name.slice(at + 1), splitS: seconds };
+      }),
+    ],
+    ({ intersection, stage }) => `${intersection}:${stage}`,
+  );

@@ -142,13 +142,26 @@ export const applyLoad = (state: State, command: Decoded<'plans.load'>): State =
   }
   const settings = indexSettings(planSet.settings);
   const changed: PlanSetting[] = [];
+  const withNewCycle = new Set(
+    loaded.flatMap((one) => {
+      const present = settings.get(keyOfSetting(one));
+      return one.kind === 'cycle' && !present?.isEdited && !hasSameValue(present, one)
+        ? one.plan
+        : [];
+    }),
+  );
+  // An edited timing was made for one common cycle and one description, and ends with either.
+  const isObsolete = (edited: PlanSetting) =>
+    planSet.digest !== undefined &&
+    edited.kind === 'timing' &&
+    (withNewCycle.has(edited.plan) || checkSetting(state, edited).length > 0);
   // Another cluster sends all its settings, and the registers decide about its edited ones.
   const removed = loads === undefined ? [] : planSet.settings.map(withoutValue);
   for (const [key, setting] of indexSettings<StoredSetting>([...removed, ...loaded])) {
     if (setting.isEdited) continue;
     const present = settings.get(key);
     const isSame = hasSameValue(present, setting);
-    if (present?.isEdited && !isSame) continue;
+    if (present?.isEdited && !isSame && !isObsolete(present)) continue;
     if (!isSame) changed.push(setting);
     if (setting.value === undefined) settings.delete(key);
     else settings.set(key, setting);

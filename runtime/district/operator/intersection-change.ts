@@ -23,6 +23,7 @@ import { OperatorError } from '../../files/operator-error.ts';
 import type { Dispatch } from './command-runner.ts';
 import type { DistrictSession } from './district-session.ts';
 import { tolerate } from './obstacles.ts';
+import { listUnfitEdits } from './unfit-edits.ts';
 
 /** Time for the nodes to answer, and to notice a file that has just been copied. */
 const PREPARATION_TIMEOUT_MS = 5_000;
@@ -45,6 +46,8 @@ export interface ChangeProposal {
   readonly changesWiring: boolean;
   /** The id of the active plan, if it does not fit the new description. */
   readonly replacedPlan?: string;
+  /** The edits of plans that the new description would not fit. The change is then refused. */
+  readonly unfitEdits?: readonly string[];
 }
 
 export interface ChangeResult {
@@ -71,6 +74,7 @@ export const proposeChange = (state: State, next: Intersection): ChangeProposal 
   );
   const isRelaxing = differences.some(({ effect }) => effect === 'relaxing');
   const { plan } = state;
+  const unfitEdits = listUnfitEdits(state, agreed, next);
   return {
     intersection: next.id,
     from,
@@ -79,6 +83,7 @@ export const proposeChange = (state: State, next: Intersection): ChangeProposal 
     ...(isRelaxing && { confirmation: digestOf([from, to]).slice(0, CONFIRMATION_CHARS) }),
     changesWiring: !hasSameWiring(agreed, next),
     ...(plan && !doesPlanFit(plan, agreed, next) && { replacedPlan: plan.id }),
+    ...(unfitEdits.length > 0 && { unfitEdits }),
   };
 };
 
@@ -150,6 +155,7 @@ const buildChange = async (session: DistrictSession, request: ChangeRequest): Pr
   };
   refuseIfAny([
     ...validateCommand(client.state(), command),
+    ...(proposal.unfitEdits ?? []),
     ...checkConfirmation(proposal, confirm),
   ]);
   const isPrepared = () =>

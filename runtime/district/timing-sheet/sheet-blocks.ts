@@ -98,12 +98,11 @@ const describeRunning = ({ running }: TimingSheet): string => {
 };
 
 const buildDistrictBlock = (sheet: TimingSheet): SheetBlock => {
-  const { district, schedule, holidays, timeZone } = sheet;
+  const { district, schedule, holidays } = sheet;
   const rows = schedule.map(({ days, time, plan }) => [days, time, plan]);
-  const zone = timeZone === null ? 'Time' : `Time (${timeZone})`;
   return {
     title: `District ${district}: ${describeRunning(sheet)}`,
-    tables: rows.length > 0 ? [[['Days', zone, 'Plan'], ...rows]] : [],
+    tables: rows.length > 0 ? [[['Days', 'Local time', 'Plan'], ...rows]] : [],
     notes: [
       ...(rows.length > 0 ? [] : ['There is no schedule, so the leader selects the plan.']),
       ...(holidays.length > 0 ? [`Holidays: ${holidays.join(', ')}.`] : []),

@@ -27,7 +27,6 @@ export interface SheetSource {
   readonly plans: readonly ConfiguredPlan[];
   readonly timetable?: Timetable | undefined;
   readonly holidays?: readonly string[] | undefined;
-  readonly timeZone?: string | undefined;
   /** The plan in force, with its id in the log. */
   readonly running?: Plan | undefined;
 }
@@ -64,7 +63,6 @@ export interface SignalSheet {
 
 export interface TimingSheet {
   readonly district: string;
-  readonly timeZone: string | null;
   /** `isManual` is true while the plan suspends the schedule. */
   readonly running: { readonly plan: string; readonly isManual: boolean } | null;
   readonly schedule: readonly ScheduleRow[];
@@ -102,7 +100,7 @@ const listProgram = (intersection: NumberedIntersection): SheetTiming[] => {
 };
 
 export const buildTimingSheet = (source: SheetSource): TimingSheet => {
-  const { running, timeZone = null, holidays = [] } = source;
+  const { running, holidays = [] } = source;
   const lookups = source.plans.map((plan) => indexTimings(plan, plan.id));
   const findRunning = running && indexTimings(running, planNameOf(running));
   const buildSignal = (intersection: NumberedIntersection): SignalSheet => {
@@ -122,7 +120,6 @@ export const buildTimingSheet = (source: SheetSource): TimingSheet => {
   };
   return {
     district: source.name,
-    timeZone,
     running: running ? { plan: planNameOf(running), isManual: isManualPlan(running) } : null,
     schedule: listScheduleRows(source),
     holidays,

@@ -1,4 +1,6 @@
 /** Named plans for a generated district, and edits of them. */
+import { stageSecondsMin } from '../../../protocol/district/check-intersection.ts';
+import type { Intersection } from '../../../protocol/district/district.ts';
 import {
   agreedPlansOf,
   type PlanFields,
@@ -38,6 +40,11 @@ export const editSplit = (plan: string, intersection: string, nsS: number, based
       },
     ],
   }) satisfies Command;
+
+export const findShortestSplitS = (intersection: Intersection, stage: string): number => {
+  const found = intersection.stages.find(({ id }) => id === stage);
+  return found ? stageSecondsMin(intersection, found) : Number.NaN;
+};
 
 export const listSplits = (plan: Plan | null | undefined) =>
   plan?.intersections

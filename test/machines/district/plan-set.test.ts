@@ -16,8 +16,15 @@ import {
 } from '../../../protocol/district/log/agreed-plans.ts';
 import { findLimitViolation } from '../../../protocol/district/log/command-traits.ts';
 import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
+import { proposeChange } from '../../../runtime/district/operator/intersection-change.ts';
 import { found, merge, recover, run, x1, x2, x3 } from './merge/clusters.ts';
-import { createPlan, editSplit, listAgreedSplits, listSplits } from './plan-fixtures.ts';
+import {
+  createPlan,
+  editSplit,
+  findShortestSplitS,
+  listAgreedSplits,
+  listSplits,
+} from './plan-fixtures.ts';
 
 const timetable = { week: [1, 1, 1, 1, 1, 0, 0], tables: [{ number: 1, switches: [] }] };
 const createFile = (nsS: number) => ({
@@ -106,6 +113,30 @@ describe('a load', () => {
     expect(listAgreedSplits(later, 'AM')).toEqual([24, 24, 24]);
   });
 
+  test('replaces an edited timing whose plan gets another cycle, and no other', () => {
+    const [am, pm] = [createPlan('AM', 20), createPlan('PM', 18)];
+    const intersections = am.intersections.map((one) => ({
+      ...one,
+      splits: one.splits.map(({ stage }) => ({ stage, splitS: 25 })),
+    }));
+    const longer = { ...am, cycleS: 50, intersections };
+    const edited = run(loaded, editSplit('AM', 'x2', 22), editSplit('PM', 'x2', 22));
+    const next = distribute(edited, { plans: [longer, pm] });
+    expect(agreedPlansOf(next).plans[0]).toEqual(longer);
+    expect(listAgreedSplits(next, 'PM')).toEqual([18, 22, 18]);
+  });
+
+  test('replaces an edited timing that no longer fits its signal', () => {
+    const edited = run(loaded, editSplit('AM', 'x2', 22));
+    const groups = x2.groups.map((one) => ({ ...one, amberS: one.amberS + 1 }));
+    const members = edited.members.map((one) =>
+      one.intersection?.id === 'x2' ? { ...one, intersection: { ...x2, groups } } : one,
+    );
+    const tight = run(edited, editSplit('AM', 'x2', findShortestSplitS(x2, 'ns')));
+    const next = distribute({ ...tight, members }, createFile(21));
+    expect(listAgreedSplits(next, 'AM')).toEqual([21, 21, 21]);
+  });
+
   test('is refused while a member is not upgraded', () => {
     const members = unloaded.members.map((one) => ({
       ...one,
@@ -165,6 +196,15 @@ describe('an edit', () => {
     const state = run(loaded, { kind: 'timetable.set', timetable });
     expect(agreedPlansOf(run(state, applyFile(state, file)))).toEqual(file);
   });
+});
+
+test('a longer amber is refused only if an edited split would become too short', () => {
+  const next = { ...x2, groups: x2.groups.map((one) => ({ ...one, amberS: one.amberS + 1 })) };
+  const listUnfit = (nsS: number) =>
+    proposeChange(run(loaded, editSplit('PM', 'x2', nsS)), next).unfitEdits;
+  const shortestS = findShortestSplitS(x2, 'ns');
+  expect(listUnfit(shortestS)).toEqual([expect.stringMatching(/^the plan PM, .* would not fit/)]);
+  expect(listUnfit(shortestS + 1)).toBeUndefined();
 });
 
 describe('a merge', () => {

@@ -181,3 +181,7 @@ test('an export has the agreed descriptions and plans, with the names and number
   });
   expect(checkDistrict(exported)).toHaveProperty('district');
 });
+
+test('a split that is given twice is refused', () => {
+  expect(() => parseSplits('x1:4=52', parseSplits('x1:4=55'))).toThrow('x1:4 is given twice');
+});
