@@ -10,6 +10,7 @@ import {
   type StateValue,
 } from 'xstate';
 import { type Activity, matchActivities } from './activity-matching.ts';
+import { type ActorSnapshot, isMachineState } from './actor-node.ts';
 import { listActiveNodes, listNodes, type StoredActor, type Timer } from './stored-machine.ts';
 
 const AFTER = 'xstate.after.';
@@ -171,9 +172,19 @@ export const migrateActivities = (
 /** Returns a child as its parent's machine invokes it now, or undefined if that machine no longer does. */
 export const migrateOrigin = (
   child: StoredActor,
-  changes: InvokeChanges | undefined,
+  parent: (MigratedActivities & { readonly snapshot: ActorSnapshot }) | undefined,
 ): StoredActor | undefined => {
-  if (!child.isInvoked || !changes) return child;
-  const next = changes.get(child.id ?? '');
-  return next && { ...child, id: next.id, src: next.src };
+  if (!child.isInvoked || !parent || !isMachineState(parent.snapshot)) return child;
+  const { invokeChanges, snapshot } = parent;
+  const next = invokeChanges ? invokeChanges.get(child.id ?? '') : child;
+  if (!next) return undefined;
+  const definition = listActiveNodes(snapshot.machine.root, snapshot.value)
+    .flatMap(({ invoke }) => invoke)
+    .find(({ id }) => id === next.id);
+  if (!definition) return child;
+  const { systemId, onSnapshot } = definition;
+  const syncSnapshot = onSnapshot === undefined ? undefined : true;
+  const isSame =
+    !invokeChanges && systemId === child.systemId && syncSnapshot === child.syncSnapshot;
+  return isSame ? child : { ...child, id: next.id, src: next.src, systemId, syncSnapshot };
 };

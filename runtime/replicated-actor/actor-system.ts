@@ -203,6 +203,7 @@ export class ActorSystem {
     this.tree.update(node, { phase: 'running' });
     if (kindOf(node.logic) === 'effect') {
       this.#effects.push({ type: 'start', node });
+      for (const event of node.mailbox.splice(0)) this.deliver(node, event);
       return;
     }
     // Events that arrive during the start wait for its end.
@@ -225,7 +226,8 @@ export class ActorSystem {
   deliver(node: ActorNode, event: AnyEventObject): void {
     if (node.state.phase === 'ended') return;
     if (kindOf(node.logic) === 'effect') {
-      this.#effects.push({ type: 'send', node, event });
+      if (node.state.phase === 'created') node.mailbox.push(event);
+      else this.#effects.push({ type: 'send', node, event });
       return;
     }
     this.tree.update(node, { cause: event });

@@ -251,7 +251,7 @@ export class CommittedActors {
       written.parent === undefined
         ? undefined
         : (restored.get(written.parent) ?? this.#views.get(written.parent)?.committed);
-    const stored = migrateOrigin(written, parent?.invokeChanges);
+    const stored = migrateOrigin(written, parent);
     const logic = key === ROOT_KEY ? machine : parent && findLogic(parent.logic, stored?.src);
     if (stored && logic && isOfKind(logic, stored)) {
       const actor = restoreActor(logic, stored, migrate);

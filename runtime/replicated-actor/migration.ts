@@ -11,7 +11,13 @@ import type {
 import { messageOf } from '../../protocol/error-message.ts';
 import { isRecord } from '../../protocol/json.ts';
 import { type MigratedActivities, migrateActivities } from './activity-migration.ts';
-import { isMachine, kindOf, listNodes, type StoredActor } from './stored-machine.ts';
+import {
+  isMachine,
+  kindOf,
+  listActiveNodes,
+  listNodes,
+  type StoredActor,
+} from './stored-machine.ts';
 
 /** The stored state of a replicated machine or of a child machine, as `migrate` receives it. */
 export interface StoredState {
@@ -83,6 +89,24 @@ const resolve = (machine: AnyStateMachine, stored: StoredActor) => {
   return { stored, snapshot };
 };
 
+/** A migration takes no transition, so whatever waits for such a state would wait for ever. */
+const assertCompletesNothing = (
+  { machine, value }: AnyMachineSnapshot,
+  storedValue: StateValue,
+) => {
+  const remaining = listActiveNodes(machine.root, storedValue);
+  const final = listActiveNodes(machine.root, value).find(
+    (node) =>
+      node.type === 'final' &&
+      !remaining.includes(node) &&
+      (node.parent === machine.root || node.parent?.config.onDone !== undefined),
+  );
+  if (final)
+    throw new Error(
+      `\`migrate\` must not enter the final state ${final.id}; return a state that goes there with \`after\``,
+    );
+};
+
 const resolveOrMigrate = (machine: AnyStateMachine, stored: StoredActor, migrate?: Migrate) => {
   const { version, value = {}, context = {} } = stored;
   try {
@@ -100,7 +124,13 @@ const resolveOrMigrate = (machine: AnyStateMachine, stored: StoredActor, migrate
     // Otherwise the old context would be committed under the new version.
     if (migrated?.value === undefined || !isRecord(migrated.context))
       throw new Error('`migrate` must return `{ value, context }`, and cannot be async');
-    return resolve(machine, { ...stored, value: migrated.value, context: migrated.context });
+    const result = resolve(machine, {
+      ...stored,
+      value: migrated.value,
+      context: migrated.context,
+    });
+    if (stored.status === undefined) assertCompletesNothing(result.snapshot, value);
+    return result;
   }
 };
 

@@ -7,6 +7,7 @@ import {
   createMachine,
   emit,
   enqueueActions,
+  fromCallback,
   fromPromise,
   raise,
   sendParent,
@@ -317,4 +318,18 @@ test.each([
   isLate = true;
   cluster.crash(leader);
   expect((await cluster.await(readCurrent(cluster.start('a').actor))).value).toBe('open');
+});
+
+test('a callback receives what the entry of its own state sends', async () => {
+  const received: string[] = [];
+  const src = fromCallback(({ receive }) => receive(({ type }) => received.push(type)));
+  const open = {
+    invoke: { id: 'socket', src },
+    entry: [sendTo('socket', { type: 'first' }), sendTo('socket', { type: 'second' })],
+  };
+  const { cluster, leader } = await startAlone(
+    createMachine({ initial: 'idle', states: { idle: { on: { go: 'open' } }, open } }),
+  );
+  await cluster.await(commit(leader.actor, GO));
+  expect(received).toEqual(['first', 'second']);
 });

@@ -2,6 +2,7 @@
 import { describe, expect, expectTypeOf, test } from 'vitest';
 import { type AnyStateMachine, createMachine, fromCallback, type StateValue, setup } from 'xstate';
 import { commit, type Migrate, replicate } from '../../../library/cluster.ts';
+import { migrateOrigin } from '../../../runtime/replicated-actor/activity-migration.ts';
 import { restoreActor } from '../../../runtime/replicated-actor/migration.ts';
 import { IDS, type SimulatedReplicas, startReplicas } from './simulated-replicas.ts';
 
@@ -177,4 +178,27 @@ test('the result of `migrate` has the types of the machine or of a child machine
   expectTypeOf<{ value: 'paying'; context: { cents: 1 } }>().toExtend<Result>();
   expectTypeOf<{ value: 'closed'; context: { sales: 1 } }>().not.toExtend<Result>();
   expectTypeOf<{ value: 'open'; context: { sales: 'one' } }>().not.toExtend<Result>();
+});
+
+test('a migration into a final state is refused, unless nothing awaits it', () => {
+  const final = { type: 'final' };
+  const restore = (states: object, value: StateValue) => () =>
+    restoreActor(build(states), { value: 'gone' }, migrateTo(value));
+  expect(restore({ a: {}, b: final }, 'b')).toThrow('must not enter the final state m.b');
+  expect(restore({ a: { ...nest(final), onDone: 'b' }, b: {} }, { a: 'x' })).toThrow('m.a.x');
+  expect(restore({ a: nest(final) }, { a: 'x' })).not.toThrow();
+});
+
+test('an invoked actor gets the `systemId` and `onSnapshot` that its `invoke` has now', () => {
+  const child = { parent: 0, id: 'c', src: 'charge', isInvoked: true } as const;
+  const migrate = (options: object) => {
+    const machine = build({ a: { invoke: { id: 'c', src: 'charge', ...options } } });
+    const stored = { value: 'a', invoke: { c: { src: 'charge' } } };
+    return migrateOrigin(child, restoreActor(machine, stored, migrateTo('a')));
+  };
+  expect(migrate({})).toBe(child);
+  expect(migrate({ systemId: 's', onSnapshot: {} })).toMatchObject({
+    systemId: 's',
+    syncSnapshot: true,
+  });
 });
