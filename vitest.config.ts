@@ -44,7 +44,7 @@ const node = {
 const COPIES = /\/sabotage\/copy-/;
 /** Node.js loads the source itself, which is faster than Vite, and runs it a tenth faster. */
 const SOURCE = new RegExp(
-  `^${RegExp.escape(normalizePath(import.meta.dirname))}/(?!test/|examples/|node_modules/)`,
+  `^${RegExp.escape(normalizePath(import.meta.dirname))}/(?!test/|examples/|node_modules/).*\\.ts$`,
 );
 const system = { setupFiles: [...measuring, 'test/process-cleanup.ts'] };
 

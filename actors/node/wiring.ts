@@ -2,7 +2,13 @@
  * Creates a node's actor system: the supervisor, its child machines, the I/O actors that every node has
  * (clock, storage and network), and the event bus that connects them.
  */
-import { type AnyActorLogic, type AnyActorRef, type AnyStateMachine, createActor } from 'xstate';
+import {
+  type AnyActorLogic,
+  type AnyActorRef,
+  type AnyStateMachine,
+  createActor,
+  type EventObject,
+} from 'xstate';
 import { lastIndexOf } from '../../machines/cluster/consensus/log.ts';
 import type { MemberInput } from '../../machines/cluster/member/member-input.ts';
 import type { ChildMachines } from '../../machines/supervisor.ts';
@@ -39,6 +45,8 @@ export interface NodeParts {
   readonly protocol: Protocol;
   readonly wireHooks: WireHooks;
   readonly clockReader?: ClockReader;
+  /** Completes an event before it enters the bus. */
+  readonly complete?: (event: EventObject) => EventObject;
   /** Returns what an actor receives in place of an event, or undefined for nothing. */
   readonly filter?:
     | ((receiver: string, event: TimestampedEvent) => TimestampedEvent | undefined)
@@ -73,10 +81,10 @@ export class Wiring {
   readonly #stopListeners: (() => void)[] = [];
 
   constructor(options: Resolved<ClusterNodeOptions>, parts: NodeParts) {
-    const { machines, filter, clockReader, input } = parts;
+    const { machines, filter, complete, clockReader, input } = parts;
     const { clock, inspect } = options;
     this.logError = parts.logError ?? (() => {});
-    this.#enqueue = createBusQueue({
+    const enqueue = createBusQueue({
       routes: createRoutingTable(machines, {
         clock: ['clock.wake', ...(clockReader?.requests ?? [])],
         storage: storageEvents,
@@ -100,6 +108,7 @@ export class Wiring {
         for (const listener of this.#listeners) listener(event as Emitted & TimestampedEvent, by);
       },
     });
+    this.#enqueue = complete ? (event, by) => enqueue(complete(event), by) : enqueue;
     const actors = { ...machines, ...parts.actors, ...this.#createIoActors(options, parts) };
     this.supervisor = createActor(parts.supervisor.provide({ actors }), {
       clock,

@@ -140,7 +140,7 @@ test('an invalid district file is reported with every problem and its location, 
     ['up', file],
     ['node', file, 'n1'],
     ['lamps', file],
-    ['status', file],
+    ['change', 'x1', file],
   ];
   for (const args of commands) {
     const process = sandbox.start(...args);

@@ -334,7 +334,7 @@ const applyLocalEvent = (district: DistrictView, line: LineOf<'fact'>, event: Fa
         district.plan = { plan: markFreeIntersections(plan, intersections), sinceMs: t };
       }
       if (isNew) district.orders = state.orders ?? [];
-      if (state.voters.length > 0) district.voters = state.voters;
+      if (isNew && state.voters.length > 0) district.voters = state.voters;
       for (const { intersection, links } of state.members) {
         if (!intersection) continue;
         addStreets(district, { intersections: [intersection], links });

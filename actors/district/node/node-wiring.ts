@@ -52,7 +52,7 @@ export interface NodeWiring extends NodeBus, Pick<Wiring, 'supervisor' | 'send'>
 export const knowsOfRetirement = (stateOf: GetSnapshot): boolean =>
   stateOf('merge')?.context.isRetired === true;
 
-const isAppendRequest = (event: TimestampedEvent): event is TimestampedEvent & AppendRequest =>
+const isAppendRequest = (event: { readonly type: string }): event is AppendRequest =>
   event.type === 'replica.request';
 
 export const createNodeWiring = (
@@ -69,13 +69,11 @@ export const createNodeWiring = (
     receiver === 'storage' || VERIFIED_MACHINES.includes(receiver)
       ? (verifiedEvents.get(event) ?? event)
       : event;
-  const stamp = (event: TimestampedEvent) => {
+  const stamp = (event: { readonly type: string }) => {
     if (!isAppendRequest(event)) return event;
     const command = stampOwnCommand(event.command, () => majorityClock.read().wallMs);
     return command === event.command ? event : { ...event, command };
   };
-  const filter = (receiver: string, event: TimestampedEvent) =>
-    stamp(cabinet?.verifier ? verify(receiver, event) : event);
   const writeJournal = (line: JournalLine) => options.journal?.(line);
   const input = createNodeInput(options, cabinet);
   const stateOf: GetSnapshot = (name) => cluster.getSnapshot(name);
@@ -108,7 +106,8 @@ export const createNodeWiring = (
       deliver: publishAs('wire'),
     }),
     clockReader: hostTime,
-    filter,
+    filter: cabinet?.verifier && verify,
+    complete: stamp,
     trace,
     logError: (message) => writeJournal({ t: wall(), node: id, kind: 'error', message }),
   });

@@ -40,6 +40,16 @@ export interface SnapshotLike {
 const replaceFunctions = (_key: string, value: unknown): unknown =>
   typeof value === 'function' ? { type: value.name } : value;
 
+const HISTORY_ENTRIES_MAX = 10;
+
+/** A dozen machines hold the replicated state, whose history can have megabytes. */
+const replaceLargeValues = (key: string, value: unknown): unknown => {
+  if (typeof value !== 'object' || value === null || !('historyCount' in value))
+    return replaceFunctions(key, value);
+  const history = 'history' in value && Array.isArray(value.history) ? value.history : [];
+  return { ...value, history: history.slice(-HISTORY_ENTRIES_MAX), earlierHistory: undefined };
+};
+
 const definitions = new WeakMap<object, string>();
 
 /**
@@ -62,7 +72,7 @@ export const serialiseDefinition = (actor: object, name: string): string => {
 const serialisePart = (part: object, createPlaceholder: (omitted: string) => object): string => {
   let omitted: string;
   try {
-    const text = JSON.stringify(part, replaceFunctions);
+    const text = JSON.stringify(part, replaceLargeValues);
     if (text.length <= PART_LENGTH_MAX) return text;
     omitted = `${text.length} characters`;
   } catch (error) {

@@ -2,6 +2,7 @@
  * Tests that the inspector feed is complete, uses the format of `@statelyai/inspect`, and is
  * bounded in size.
  */
+
 import { createInspector } from '@statelyai/inspect';
 import { describe, expect, test } from 'vitest';
 import {
@@ -14,6 +15,7 @@ import {
   setup,
 } from 'xstate';
 import { InspectorFeed } from '../../../actors/district/observability/inspector-feed.ts';
+import { serialiseSnapshot } from '../../../actors/district/observability/inspector-format.ts';
 import { nodeMachine, nodeMachines } from '../../../machines/node.ts';
 import {
   InspectedDistrict,
@@ -356,3 +358,12 @@ const createTickActor = () => {
   const actor = createActor(machine, { inspect: inspector.inspect }).start();
   return { actor, viewer: Object.assign(viewer, { flush: () => inspector.flush() }) };
 };
+
+test('a snapshot shows the replicated state with only the end of its history', () => {
+  const history = Array.from({ length: 500 }, (_, k) => `${k}`.repeat(300));
+  const context = { state: { voters: [], history, earlierHistory: history, historyCount: 2 } };
+  const snapshot = { status: 'active', context };
+  expect(JSON.parse(serialiseSnapshot(snapshot)).context).toEqual({
+    state: { voters: [], history: history.slice(-10), historyCount: 2 },
+  });
+});

@@ -111,7 +111,8 @@ test('the leader replaces a plan that no longer fits with the one in its new fil
   );
   for (const host of district.hosts.values()) host.copyFile(file);
   district.change(file.intersections.find((one) => one.id === id) as Intersection, 'n3');
-  await district.pass(5_000);
+  // The nodes first report their files, and the leader then loads the plans.
+  await district.pass(8_000);
   expect(district.host('n3').state?.plan).toMatchObject({
     id: expect.stringMatching(/^usual/),
     cycleS: 24,
