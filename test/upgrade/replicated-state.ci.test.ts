@@ -39,8 +39,15 @@ test.runIf(hasPreviousRelease()).each(['current', 'previous'])(
     const nodeOf = (id: string) => (nodes.get(id) as TestNode).node;
     const replicaOf = (id: string) => nodeOf(id).getSnapshot('replica')?.context as Replica;
 
-    const isCurrent = leading === 'current';
-    for (const id of IDS) await start(id, isCurrent ? createNode : earlier.createNode);
+    for (const id of IDS) await start(id, earlier.createNode);
+    // The history takes its new form once all members are upgraded, so n3 never is.
+    if (leading === 'current') {
+      for (const id of ['n1', 'n2']) await start(id, createNode);
+      nodeOf('n3').kill();
+      await town.advance(2_000);
+      await start('n3', earlier.createNode);
+      expect(['n1', 'n2']).toContain(replicaOf('n1').leader);
+    }
     const leader = replicaOf('n1').leader ?? '';
     const [current = '', previous = ''] = IDS.filter((id) => id !== leader);
     const releases = [
