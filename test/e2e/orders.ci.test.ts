@@ -30,10 +30,12 @@ test('--all is refused or committed as a whole, waits for a stopped node, and is
 
   const stopped = run.leader === 'n3' ? 'n2' : 'n3';
   const absent = stopped.replace('n', 'x');
+  // On a busy host, two nodes may have founded the cluster, which then tolerates no failure.
+  await run.nodes.get(run.leader)?.fact('replica.configured', ({ voters }) => voters.length === 3);
   run.nodes.get(stopped)?.signal('SIGTERM');
   await run.nodes.get(run.leader)?.fact('membership.left', ({ peer }) => peer === stopped);
   const dark = await operate('crew.key', 'order', '--all', 'dark', '--for', '1h', '--by', 'ann');
-  expect(dark.code).toBe(1);
+  expect(dark.code, dark.stderr).toBe(1);
   const results: { intersection: string; outcome: string }[] = dark.json().orders;
   expect(results.map(({ intersection, outcome }) => [intersection, outcome])).toEqual(
     ['x1', 'x2', 'x3'].map((id) => [id, id === absent ? 'pending' : 'done']),
