@@ -12,9 +12,6 @@ import type {
   Snapshot,
   StateValue,
 } from 'xstate';
-import { listActors } from '../../machines/cluster/member/actor-table.ts';
-import type { ActorState } from '../../protocol/cluster/replicated-actor.ts';
-import { parseStored } from './stored-value.ts';
 
 export const ROOT_KEY = 0;
 
@@ -123,11 +120,3 @@ const listInlineLogic = (machine: AnyStateMachine) =>
         if (typeof src !== 'string') found.set(String(invoke[k]?.src), src);
     return found;
   });
-
-/** Reads the actors of a state in either format, by key. A parent precedes its children. */
-export const readStoredActors = ({ text, actors }: ActorState): Map<number, StoredActor> =>
-  new Map(
-    text === null
-      ? listActors(actors).map((row) => [row.key, parseStored(row.text)])
-      : [[ROOT_KEY, JSON.parse(text)]],
-  );
