@@ -62,11 +62,17 @@ const trimRecords = (simulation: Simulation): void => {
   }
 };
 
+/** The leader's decisions take hours to fill the history, whose own limits `retention.ts` sets. */
+const omitHistory = (_: string, value: unknown): unknown =>
+  typeof value === 'object' && value !== null && 'historyCount' in value
+    ? { ...value, history: undefined, earlierHistory: undefined }
+    : value;
+
 /** Returns the length of each machine's context as JSON, keyed by machine name. */
 export const measureContextSizes = (simulation: Simulation, id: string): Record<string, number> =>
   Object.fromEntries(
     (Object.keys(nodeMachines) as (keyof typeof nodeMachines)[]).map((machine) => {
       const { context } = simulation.node(id).getSnapshot(machine) ?? { context: null };
-      return [machine, JSON.stringify(context ?? null).length];
+      return [machine, JSON.stringify(context ?? null, omitHistory).length];
     }),
   );

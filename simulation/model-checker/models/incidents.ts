@@ -86,7 +86,7 @@ export const incidents: Model = {
     startEvents: () => [],
   },
   bounds: { crashes: 0, drops: 0, duplicates: 0, timeouts: 0, beats: 0, requests: 6, letters: 0 },
-  counts: { states: 92_701, transitions: 143_396, depth: 6 },
+  counts: { states: 96_066, transitions: 145_175, depth: 6 },
   limits: [
     'one intersection with a dark order, and two more commands: dark, flash, normal or a change',
     'each incident, command and merge is one step, and counts as a request; there are no keys',

@@ -190,7 +190,7 @@ export const roster: Model = {
     time: { timedMachines: ['electorate'], advances: [1], latenessMax: 0 },
   },
   bounds: { crashes: 0, drops: 0, duplicates: 0, timeouts: 0, beats: 0, requests: 5, letters: 0 },
-  counts: { states: 18_256, transitions: 63_476, depth: 11 },
+  counts: { states: 20_659, transitions: 69_694, depth: 11 },
   limits: [
     'only the leader is modelled, and it stays the leader; all members are upgraded',
     'each stop, start, command and voter change counts as a request; ticks are unbounded',

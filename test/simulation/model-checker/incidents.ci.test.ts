@@ -8,7 +8,7 @@ import { copyOf } from './sabotaged-copy.ts';
 
 test('after two incidents, every cluster believes what its commands say', () => {
   const model = modelOf('incidents');
-  const counts = { states: 19_163, transitions: 28_691, depth: 5 };
+  const counts = { states: 19_339, transitions: 28_739, depth: 5 };
   expectExhausted(
     { ...model, bounds: { ...model.bounds, requests: 5 }, counts },
     INCIDENTS_RATE_MIN,
