@@ -11,9 +11,8 @@ import {
 } from 'xstate';
 import { type Activity, matchActivities } from './activity-matching.ts';
 import { type ActorSnapshot, isMachineState } from './actor-node.ts';
-import { listActiveNodes, listNodes, type StoredActor, type Timer } from './stored-machine.ts';
+import { AFTER, isAfter, listActiveNodes, listNodes, type StoredActor } from './stored-machine.ts';
 
-const AFTER = 'xstate.after.';
 const INLINE = /^xstate\.invoke\.\d+\./;
 const GENERATED_ID = /^\d+\./;
 
@@ -25,8 +24,6 @@ export interface MigratedActivities {
   /** Absent if no `invoke` has changed. An actor that it lacks is stopped. */
   readonly invokeChanges?: InvokeChanges;
 }
-
-const isAfter = ({ id }: Timer): boolean => id?.startsWith(AFTER) === true;
 
 /** The id of a timer is `xstate.after.DELAY.STATE`, and both parts can contain dots. */
 const describeTimer = (id: string, stateIds: readonly string[]): Activity => {

@@ -1,6 +1,7 @@
 /**
  * Continues a committed actor system on a new leader. After a change of a machine, it also starts the
- * timers and the invoked actors that its active states have gained, and drops those that they have lost.
+ * timers and the invoked actors that its active states have gained, drops those that they have lost,
+ * and takes the `always` transitions that the migration has enabled.
  */
 import { type AnyActorRef, type AnyStateNode, createActor } from 'xstate';
 import {
@@ -10,12 +11,12 @@ import {
   linkSnapshot,
   listActiveStates,
 } from './actor-node.ts';
-import { type ActorSystem, isAfter } from './actor-system.ts';
+import type { ActorSystem } from './actor-system.ts';
 import type { CommittedActor } from './committed-actors.ts';
-import { findLogic, isMachine, kindOf, type StoredActor } from './stored-machine.ts';
+import { findLogic, isAfter, isMachine, kindOf, type StoredActor } from './stored-machine.ts';
 import { link } from './stored-value.ts';
 
-/** A state that a migration has entered has no event of its own. */
+/** A state that a migration has entered has no event of its own. XState takes only `always` on this one. */
 const INIT = { type: 'xstate.init' };
 
 const loadActors = (system: ActorSystem, actors: readonly CommittedActor[]) => {
@@ -124,6 +125,9 @@ export const resumeSystem = (system: ActorSystem, actors: readonly CommittedActo
         created.push(...resumeInvokes(system, node, states, (one) => stored.get(one)));
       } else if (kindOf(node.logic) === 'effect') system.restart(node);
     }
+    for (const { node, migration } of loaded)
+      if (migration && listActiveStates(node).some(({ always }) => always))
+        system.deliver(node, INIT);
     for (const node of created) system.start(node);
   });
 };

@@ -29,7 +29,7 @@ import {
   type NodeState,
 } from './actor-node.ts';
 import { ActorTree } from './actor-tree.ts';
-import { isMachine, kindOf, type Origin, ROOT_KEY, type Timer } from './stored-machine.ts';
+import { isAfter, isMachine, kindOf, type Origin, ROOT_KEY, type Timer } from './stored-machine.ts';
 import { createExtension, type StoredRef } from './stored-value.ts';
 
 /** Limits the `always` transitions and raised events of one step. */
@@ -87,8 +87,6 @@ const ABSENT: NodeState = {
   timers: [],
   bytes: 0,
 };
-
-export const isAfter = ({ id }: Timer): boolean => id?.startsWith('xstate.after.') === true;
 
 const toErrorEvent = (actorId: string, error: unknown) => ({
   type: `xstate.error.actor.${actorId}`,

@@ -19,7 +19,13 @@ import { migrateOrigin } from './activity-migration.ts';
 import type { ActorKeys } from './actor-keys.ts';
 import { type ActorSnapshot, isMachineState, linkSnapshot } from './actor-node.ts';
 import { type ChildList, changeChildren, type ListChange } from './child-list.ts';
-import { isOfKind, type Migrate, type RestoredActor, restoreActor } from './migration.ts';
+import {
+  isOfKind,
+  type Migrate,
+  migrateReducer,
+  type RestoredActor,
+  restoreActor,
+} from './migration.ts';
 import { findLogic, ROOT_KEY, type StoredActor } from './stored-machine.ts';
 import { parseStored, type StoredRef } from './stored-value.ts';
 import { createUpdate, isUpdate } from './update-events.ts';
@@ -41,11 +47,12 @@ export interface CommittedActor extends RestoredActor {
 interface View {
   committed: CommittedActor;
   readonly parent: View | undefined;
-  readonly scope: AnyActorScope;
+  scope: AnyActorScope;
   snapshot: ActorSnapshot;
   children: ChildList;
-  /** The event that brings the snapshot. */
-  event?: AnyEventObject;
+  /** The event that brings the snapshot to the subscribers, until it is sent. */
+  event?: AnyEventObject | undefined;
+  isStarted?: boolean;
   hasEnded?: boolean;
 }
 
@@ -65,9 +72,11 @@ export class CommittedActors {
   /** The last states of removed actors, which only their entries carry. */
   readonly #lastTexts = new Map<number, string>();
   /** The events that have led to the next update, by actor. */
-  readonly #causes = new Map<number, string>();
+  readonly #causes = new Map<number, AnyEventObject>();
   /** The change that this member could not restore last. */
   #obstacle: (ActorChange & { readonly error: unknown }) | undefined;
+  /** The actors whose subscribers wait for the commit's effects, as they do for an `emit` in XState. */
+  readonly #unpublished: View[] = [];
   /** The actors that have ended, whose listeners are kept until the commit's effects have run. */
   readonly #ending = new Map<number, View>();
 
@@ -109,20 +118,26 @@ export class CommittedActors {
   recordEntry(changes: readonly ActorChange[], causes: readonly Cause[]): void {
     // They would accumulate for as long as this member cannot run the state.
     if (this.#obstacle) return;
-    for (const { key, event } of causes) this.#causes.set(key, event);
+    for (const { key, event } of causes) this.#causes.set(key, JSON.parse(event));
     for (const { key, text, isRemoved } of changes)
       if (isRemoved && text !== undefined) this.#lastTexts.set(key, text);
   }
 
   /**
-   * Shows a later state, except for the ends of actors, which `finish` shows.
+   * Shows a later state. The subscribers of the descendants get it from `finish`.
    *
+   * @param causes The leader's own events, which replace those of the entry.
    * @returns The root's snapshot, if it has changed.
    * @throws An error for the user if this member cannot run the state. Nothing has changed then.
    */
-  update(state: ActorState): AnyMachineSnapshot | undefined {
+  update(
+    state: ActorState,
+    causes: Iterable<[number, AnyEventObject]> = [],
+  ): AnyMachineSnapshot | undefined {
+    this.finish();
     const { restored, removed } = this.#restoreChanges(state);
     this.#state = state;
+    for (const [key, event] of causes) this.#causes.set(key, event);
     const changed = new Set<View>();
     const listChanges = new Map<View, ListChange[]>();
     const relist = ({ parent, scope: { self } }: View, isListed: boolean) => {
@@ -135,7 +150,7 @@ export class CommittedActors {
       this.#views.delete(key);
       this.#ending.set(key, view);
       relist(view, false);
-      const last = this.#restoreLast(view.committed, this.#lastTexts.get(key));
+      const last = this.#restoreLast(view, this.#lastTexts.get(key));
       if (last) view.committed = last;
       if (last) changed.add(view);
     }
@@ -163,21 +178,27 @@ export class CommittedActors {
       if (isMachineState(view.snapshot))
         view.snapshot = { ...view.snapshot, children: view.children };
     const updated = changed.union(relisted);
-    for (const view of updated) if (view.parent) view.event = this.takeUpdate(view.committed.key);
+    for (const view of updated) {
+      const { parent, committed, snapshot } = view;
+      if (!parent) continue;
+      const event = this.takeUpdate(committed.key);
+      if (!created.has(view)) view.event = event;
+      if (snapshot.status !== 'active') this.#ending.set(committed.key, view);
+      else if (view.event) this.#unpublished.push(view);
+    }
+    // Children are published before their parent.
+    this.#unpublished.sort((a, b) => a.committed.key - b.committed.key);
     for (const key of this.#causes.keys()) if (key !== ROOT_KEY) this.#causes.delete(key);
-    for (const view of created) if (view.parent) this.#publish(view, () => view.scope.self.start());
-    // The subscribers of a parent see its children's new snapshots.
-    for (const view of [...updated.difference(created)].sort(
-      (a, b) => b.committed.key - a.committed.key,
-    ))
-      if (view.parent)
-        this.#publish(view, () => view.scope.self.send(view.event ?? createUpdate()));
+    for (const view of created)
+      if (view.parent && view.snapshot.status === 'active') this.#publish(view);
     const root = this.#views.get(ROOT_KEY);
     return root && updated.has(root) && isMachineState(root.snapshot) ? root.snapshot : undefined;
   }
 
-  /** Completes the actors that have ended in the last update. */
+  /** Notifies the subscribers of the last update, and completes the actors that have ended in it. */
   finish(): void {
+    for (let view = this.#unpublished.pop(); view; view = this.#unpublished.pop())
+      this.#publish(view);
     for (const view of [...this.#ending.values()].reverse()) this.#end(view);
   }
 
@@ -192,9 +213,12 @@ export class CommittedActors {
     return this.#views.get(key) ?? this.#ending.get(key);
   }
 
-  #publish(view: View, show: () => void): void {
-    if (view.snapshot.status === 'active') show();
-    else this.#ending.set(view.committed.key, view);
+  #publish(view: View): void {
+    const { scope, event, isStarted } = view;
+    view.event = undefined;
+    view.isStarted = true;
+    if (!isStarted) scope.self.start();
+    else if (event) scope.self.send(event);
   }
 
   #end(view: View): void {
@@ -202,9 +226,8 @@ export class CommittedActors {
     this.#ending.delete(committed.key);
     if (view.hasEnded) return;
     view.hasEnded = true;
+    this.#publish(view);
     if (snapshot.status === 'active') parent?.scope.stopChild(scope.self);
-    else if (scope.self.getSnapshot() === snapshot) scope.self.start();
-    else scope.self.send(view.event ?? createUpdate());
   }
 
   #listChanges({ text, actors = EMPTY_TABLE }: ActorState): ActorChange[] {
@@ -254,7 +277,7 @@ export class CommittedActors {
     const stored = migrateOrigin(written, parent);
     const logic = key === ROOT_KEY ? machine : parent && findLogic(parent.logic, stored?.src);
     if (stored && logic && isOfKind(logic, stored)) {
-      const actor = restoreActor(logic, stored, migrate);
+      const actor = restoreActor(logic, migrateReducer(stored, parent), migrate);
       const isMigrated = isLegacy || actor.stored !== written;
       return { ...actor, key, logic, bytes: Buffer.byteLength(text), isMigrated };
     }
@@ -264,11 +287,11 @@ export class CommittedActors {
     );
   }
 
-  #restoreLast(committed: CommittedActor, text: string | undefined): CommittedActor | undefined {
+  #restoreLast({ committed, parent }: View, text: string | undefined): CommittedActor | undefined {
     try {
-      const { logic } = committed;
-      const last = text && restoreActor(logic, parseStored(text), this.#options.migrate);
-      return last ? { ...committed, ...last } : undefined;
+      if (!text) return undefined;
+      const stored = migrateReducer(parseStored(text), parent?.committed);
+      return { ...committed, ...restoreActor(committed.logic, stored, this.#options.migrate) };
     } catch {
       // The actor is gone, so a state that this member cannot show does not keep it from running.
       return undefined;
@@ -295,7 +318,13 @@ export class CommittedActors {
     const { key, logic, stored } = committed;
     const { scope, keys } = this.#options;
     const parent = stored.parent === undefined ? undefined : this.#views.get(stored.parent);
-    const view = { committed, parent, scope, snapshot: { ...committed.snapshot }, children: {} };
+    const view: View = {
+      committed,
+      parent,
+      scope,
+      snapshot: { ...committed.snapshot },
+      children: {},
+    };
     this.#views.set(key, view);
     if (!parent) return view;
     const { id = '', src = '', systemId } = stored;
@@ -314,6 +343,8 @@ export class CommittedActors {
         ...(systemId !== undefined && !scope.system.get(systemId) && { systemId }),
       },
     );
+    const readPublished = ref.getSnapshot.bind(ref);
+    ref.getSnapshot = () => (view.event ? view.snapshot : readPublished());
     keys.set(ref, key);
     return view;
   }

@@ -35,7 +35,7 @@ import { type LocalEvent, LocalEvents } from './local-events.ts';
 import { parseEvent, QUEUE_EVENTS_MAX } from './outbox.ts';
 import { ROOT_KEY } from './stored-machine.ts';
 import { link } from './stored-value.ts';
-import { isInspected, listCauses } from './update-events.ts';
+import { collectCauses, encodeCause } from './update-events.ts';
 
 const REASON_CHARS_MAX = 500;
 /** These keep the faults of an entry small, even if every character is escaped. */
@@ -84,6 +84,7 @@ export class MachineRunner {
   /** The further entries of a set of changes that is too large for one. */
   #entries: RunResult[] = [];
   #changed: readonly ActorNode[] = [];
+  #causes: ReadonlyMap<number, AnyEventObject> = new Map();
   /** The effects that are committed and have not run yet, last first. */
   #effects: Effect[] = [];
   #effectsTimer: unknown;
@@ -118,6 +119,11 @@ export class MachineRunner {
     if (state) this.#locals.setTimers(this.#system.tree.list());
   }
 
+  /** The events that have caused the last entry, with the payloads that the entry lacks. */
+  get causes(): ReadonlyMap<number, AnyEventObject> {
+    return this.#entries.length === 0 ? this.#causes : new Map();
+  }
+
   /** Calls back once the effects of the previous entry have run. */
   whenIdle(onIdle: () => void): void {
     if (this.#effects.length === 0) onIdle();
@@ -133,9 +139,8 @@ export class MachineRunner {
       const changed = this.#system.tree.takeChanges();
       const outcome = { receipts, ...(faults.length > 0 && { faults }) };
       this.#changed = [...changed.keys()];
-      const causes = listCauses(this.#changed, {
-        hasPayloads: isInspected(this.#options.scope.self),
-      });
+      this.#causes = collectCauses(this.#changed);
+      const causes = [...this.#causes].map(encodeCause);
       for (const node of this.#changed)
         if (node.state.cause) this.#system.tree.update(node, { cause: undefined });
       this.#entries = this.#writer.write(this.#system, changed, {
@@ -148,7 +153,7 @@ export class MachineRunner {
     return entry;
   }
 
-  /** Runs the effects of the entry that has committed. */
+  /** Runs the effects of the entry that has committed, and then notifies the children's subscribers. */
   runEffects(): void {
     if (this.#entries.length > 0 || this.#isStopped) return;
     this.#locals.setTimers(this.#changed);
@@ -163,6 +168,7 @@ export class MachineRunner {
     this.#options.clock.clearTimeout(this.#effectsTimer);
     this.#locals.stop();
     this.#effectActors.stopAll();
+    this.#options.committed.finish();
   }
 
   /** Begins the present format as soon as all members can read it, even if no event waits. */
@@ -313,6 +319,7 @@ export class MachineRunner {
       this.#effectsTimer = clock.setTimeout(() => this.#runEffectsSlice(), 0);
       return;
     }
+    this.#options.committed.finish();
     if (this.#isStopped) return;
     const onIdle = this.#onIdle;
     this.#onIdle = undefined;

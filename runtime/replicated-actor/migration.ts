@@ -12,6 +12,7 @@ import { messageOf } from '../../protocol/error-message.ts';
 import { isRecord } from '../../protocol/json.ts';
 import { type MigratedActivities, migrateActivities } from './activity-migration.ts';
 import {
+  type History,
   isMachine,
   kindOf,
   listActiveNodes,
@@ -27,6 +28,22 @@ export interface StoredState {
   readonly version?: string | undefined;
   readonly value: StateValue;
   readonly context: MachineContext;
+  /** The ids of the states that each history state remembers, such as `{ 'm.on.last': ['m.on.loud'] }`. */
+  readonly history: History;
+}
+
+/** Returns the new state of a `fromTransition` child, whose logic has the name `src`. */
+type MigrateReducer = (child: {
+  readonly id: string;
+  readonly src: string;
+  readonly context: unknown;
+}) => unknown;
+
+/** What `migrate` can convert besides the value and the context. What it omits is kept. */
+interface FurtherChanges {
+  readonly history?: History;
+  /** A reducer has no `version`, so it is converted together with its parent. */
+  readonly migrateReducer?: MigrateReducer;
 }
 
 declare const kept: unique symbol;
@@ -57,21 +74,27 @@ type MigratedChild<Child, Depth extends unknown[]> = Child extends { getSnapshot
 /** Converts the stored state of `Machine`, or of one of its child machines. */
 export type Migrate<Machine extends AnyStateMachine = AnyStateMachine> = (
   state: StoredState & { readonly value: Kept<StateValue>; readonly context: Kept<MachineContext> },
-) => MigratedState<SnapshotFrom<Machine>>;
+) => MigratedState<SnapshotFrom<Machine>> & FurtherChanges;
 
 export interface RestoredActor extends MigratedActivities {
   /** The argument of `restoreActor` itself, unless it was migrated. */
   readonly stored: StoredActor;
   /** It has no children, and its references are not linked. */
   readonly snapshot: Snapshot<unknown>;
+  /** The result of `migrate`, if that was called. */
+  readonly migration?: FurtherChanges;
 }
 
-/** A history state that remembers a state which no longer exists takes its default again. */
 const resolveHistory = ({ root }: AnyStateMachine, { history = {} }: StoredActor) =>
   Object.fromEntries(
-    Object.entries(history).flatMap(([id, ids]) => {
-      const nodes = listNodes(root).filter((node) => ids.includes(node.id));
-      return nodes.length === ids.length ? [[id, nodes]] : [];
+    Object.entries(history).map(([id, ids]) => {
+      const { parent } =
+        listNodes(root).find((node) => node.id === id && node.type === 'history') ?? {};
+      const nodes = parent ? listNodes(parent).filter((node) => ids.includes(node.id)) : [];
+      if (nodes.length === ids.length) return [id, nodes];
+      throw new Error(
+        `the history state ${id} remembers ${ids.join(' and ')}, but the machine lacks one of these states, so \`migrate\` must return a new \`history\``,
+      );
     }),
   );
 
@@ -89,7 +112,7 @@ const resolve = (machine: AnyStateMachine, stored: StoredActor) => {
   return { stored, snapshot };
 };
 
-/** A migration takes no transition, so whatever waits for such a state would wait for ever. */
+/** A migration raises no event, so whatever waits for such a state would wait for ever. */
 const assertCompletesNothing = (
   { machine, value }: AnyMachineSnapshot,
   storedValue: StateValue,
@@ -103,12 +126,12 @@ const assertCompletesNothing = (
   );
   if (final)
     throw new Error(
-      `\`migrate\` must not enter the final state ${final.id}; return a state that goes there with \`after\``,
+      `\`migrate\` must not enter the final state ${final.id}; return a state that goes there with \`always\``,
     );
 };
 
 const resolveOrMigrate = (machine: AnyStateMachine, stored: StoredActor, migrate?: Migrate) => {
-  const { version, value = {}, context = {} } = stored;
+  const { version, value = {}, context = {}, history = {} } = stored;
   try {
     if (version === machine.version) return resolve(machine, stored);
     throw new Error(`its version is ${version}, but that of the machine is ${machine.version}`);
@@ -120,6 +143,7 @@ const resolveOrMigrate = (machine: AnyStateMachine, stored: StoredActor, migrate
       version,
       value,
       context,
+      history,
     } as Parameters<Migrate>[0]);
     // Otherwise the old context would be committed under the new version.
     if (migrated?.value === undefined || !isRecord(migrated.context))
@@ -128,10 +152,23 @@ const resolveOrMigrate = (machine: AnyStateMachine, stored: StoredActor, migrate
       ...stored,
       value: migrated.value,
       context: migrated.context,
+      history: migrated.history ?? history,
     });
     if (stored.status === undefined) assertCompletesNothing(result.snapshot, value);
-    return result;
+    return { ...result, migration: migrated };
   }
+};
+
+/** Converts a reducer as the migration of its parent asks. Returns any other actor unchanged. */
+export const migrateReducer = (stored: StoredActor, parent?: RestoredActor): StoredActor => {
+  const { id = '', src = '', snapshot } = stored;
+  const convert = parent?.migration?.migrateReducer;
+  if (!convert || !snapshot || !('context' in snapshot)) return stored;
+  const context = convert({ id, src, context: snapshot.context });
+  if (context === undefined || context instanceof Promise)
+    throw new Error(`\`migrateReducer\` must return the state of ${id}, and cannot be async`);
+  const converted = { ...snapshot, context };
+  return { ...stored, snapshot: converted };
 };
 
 /** False if the actor was stored by another kind of logic, such as a promise instead of a machine. */

@@ -238,15 +238,13 @@ export class Replication {
     let snapshot: AnyMachineSnapshot | undefined;
     let incompatibility: string | undefined;
     try {
-      if (hasActors(actor)) [snapshot, this.#shown] = [this.#actors.update(actor), actor];
+      if (hasActors(actor))
+        [snapshot, this.#shown] = [this.#actors.update(actor, runner?.causes), actor];
     } catch (error) {
       incompatibility = messageOf(error);
     }
     this.#rollout?.recordState(listVersions(actor, machine), incompatibility);
-    const runEffects = () => {
-      runner?.runEffects();
-      this.#actors.finish();
-    };
+    const runEffects = () => (runner ? runner.runEffects() : this.#actors.finish());
     this.#publish({ snapshot, runEffects, event: this.#actors.takeUpdate(ROOT_KEY) });
     if (this.#isStopped) return;
     this.#sender.send({ type: 'actor.committed', ledger });

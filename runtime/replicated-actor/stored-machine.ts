@@ -28,6 +28,10 @@ export interface Timer {
   readonly to?: number | undefined;
 }
 
+export const AFTER = 'xstate.after.';
+
+export const isAfter = ({ id }: Timer): boolean => id?.startsWith(AFTER) === true;
+
 /** An `invoke` of an active state. */
 export interface Invocation {
   /** The name of its logic, by which a changed machine recognises it. 0.11.0 did not store it. */
@@ -38,6 +42,9 @@ export interface Invocation {
   readonly input?: unknown;
   readonly hasEnded?: boolean;
 }
+
+/** The ids of the states that each history state remembers, by its id. */
+export type History = Readonly<Record<string, readonly string[]>>;
 
 /** How an actor was created. The root has none of these. */
 export interface Origin {
@@ -63,8 +70,7 @@ export interface StoredActor extends Origin {
   readonly version?: string | undefined;
   readonly value?: StateValue;
   readonly context?: MachineContext;
-  /** The ids of the states that each history state remembers. */
-  readonly history?: Readonly<Record<string, readonly string[]>> | undefined;
+  readonly history?: History | undefined;
   readonly timers?: readonly Timer[] | undefined;
   readonly invoke?: Readonly<Record<string, Invocation>> | undefined;
 

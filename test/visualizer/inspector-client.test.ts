@@ -372,18 +372,24 @@ test('every member shows the cause of a change, its deadlines, the leader, and t
   await replicas.run(20_000, () =>
     programs.every(({ actor }) => actor.getSnapshot().replication.isVoter),
   );
+  const entries: string[] = [];
+  replicas.nodes.get('a')?.watch((event) => {
+    if (event.type === 'replica.committed') entries.push(JSON.stringify(event.command));
+  });
   await replicas.await(
     commit(programs[0]?.actor.getSnapshot().children.o250, { type: 'pay', cents: 5 }),
   );
   await replicas.run(1_000);
+  // A payload can hold a secret, so only the leader's own inspector gets it.
+  expect(entries.join()).toContain('pay');
+  expect(entries.join()).not.toContain('cents');
   const roots = programs.map(({ readActors }) => {
     const [root, ...children] = readActors().values();
+    const details = readReplication(root ?? expect.unreachable());
     const paid = children.find(({ name }) => name === 'o250') ?? expect.unreachable();
     expect(children).toHaveLength(SHOWN_CHILDREN_MAX);
-    expect(paid.state).toMatchObject({
-      value: 'paid',
-      lastEvent: { type: 'pay', payload: '{"cents":5}' },
-    });
+    expect(paid.state).toMatchObject({ value: 'paid', lastEvent: { type: 'pay' } });
+    expect(paid.state?.lastEvent?.payload).toBe(details.isLeader ? '{"cents":5}' : undefined);
     const chart = findChart(paid);
     expect(typeof chart === 'object' && listTakenTransitions(chart, paid.state)).toMatchObject([
       { trigger: 'pay' },
@@ -392,7 +398,7 @@ test('every member shows the cause of a change, its deadlines, the leader, and t
     expect(readReplication(paid).timers).toEqual([
       { event: expect.stringContaining('60000'), dueMs },
     ]);
-    return readReplication(root ?? expect.unreachable());
+    return details;
   });
   expect(roots.filter(({ isLeader }) => isLeader)).toMatchObject([
     { childCount: 3 * SHOWN_CHILDREN_MAX },

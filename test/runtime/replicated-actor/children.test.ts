@@ -4,6 +4,7 @@ import {
   type AnyActorRef,
   type AnyStateMachine,
   assign,
+  createActor,
   createMachine,
   emit,
   enqueueActions,
@@ -89,6 +90,36 @@ describe('a child', () => {
     expect([...new Set(seen)]).toEqual(['open', 'emitted', 'closed', 'complete']);
     expect(Object.keys(follower.actor.getSnapshot().children)).toEqual(['o0']);
     await expect(cluster.await(commit(ref, GO))).rejects.toThrow('rejected: the actor has stopped');
+  });
+
+  test.each([
+    ['goes on', {}, 0],
+    ['ends', { type: 'final' }, 0],
+    ['ends after slow actions', { type: 'final' }, 60],
+  ])('that %s emits before its subscribers run, as in plain XState', async (_, last, slowMs) => {
+    let busyMs = 0;
+    const work = () => {
+      busyMs += slowMs;
+    };
+    const states = { a: { on: { go: 'b' } }, b: { ...last, entry: [work, emit(GO)] } };
+    const src = createMachine({ initial: 'a', states } as object);
+    const machine: AnyStateMachine = createMachine({ invoke: { id: 'c', src } });
+    const observe = (ref: AnyActorRef) => {
+      const seen: string[] = [];
+      ref.on('go', () => seen.push(`emitted in ${ref.getSnapshot().value}`));
+      ref.subscribe(({ value }) => seen.push(value));
+      return seen;
+    };
+    const cluster = Object.assign(new SimulatedReplicas(machine), { expect: 1 });
+    cluster.readBusyMs = () => busyMs;
+    cluster.start('a');
+    const replicated = childOf((await cluster.awaitLeader()).leader, 'c');
+    const plain = createActor(machine).start().getSnapshot().children.c;
+    const [seen, expected] = [replicated, plain].map(observe);
+    plain.send(GO);
+    await cluster.await(commit(replicated, GO));
+    await cluster.run(1_000);
+    expect(seen).toEqual(expected);
   });
 
   test('gets a generated id that is unique across a restart', async () => {

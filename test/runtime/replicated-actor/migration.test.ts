@@ -1,6 +1,13 @@
 /** Tests how timers, invoked actors and child machines continue under a changed machine. */
 import { describe, expect, expectTypeOf, test } from 'vitest';
-import { type AnyStateMachine, createMachine, fromCallback, type StateValue, setup } from 'xstate';
+import {
+  type AnyStateMachine,
+  createMachine,
+  fromCallback,
+  fromTransition,
+  type StateValue,
+  setup,
+} from 'xstate';
 import { commit, type Migrate, replicate } from '../../../library/cluster.ts';
 import { migrateOrigin } from '../../../runtime/replicated-actor/activity-migration.ts';
 import { restoreActor } from '../../../runtime/replicated-actor/migration.ts';
@@ -133,6 +140,90 @@ test('an invoked child machine keeps its input and its deadline when both machin
   expect([readOrder(), inputs]).toEqual(['paying', [payment, payment, payment]]);
   await cluster.run(4_100);
   expect(readOrder()).toBe('late');
+});
+
+describe('the history of a renamed state', () => {
+  const buildPlayer = (version: string, parent: string, child: string) =>
+    build(
+      {
+        [parent]: {
+          initial: 'first',
+          states: { first: { on: { next: child } }, [child]: {}, last: { type: 'history' } },
+          on: { pause: 'paused' },
+        },
+        paused: { on: { resume: `${parent}.last` } },
+      },
+      version,
+    );
+  const stored = { version: '1', value: 'paused', history: { 'm.on.last': ['m.on.old'] } };
+
+  test.each([
+    ['the remembered state', 'on', 'new'],
+    ['the parent of the history state', 'playing', 'old'],
+  ])('is not dropped silently: %s', (_, parent, child) => {
+    expect(() =>
+      restoreActor(buildPlayer('2', parent, child), stored, migrateTo('paused')),
+    ).toThrow(/m\.on\.last.*m\.on\.old.*`history`/);
+  });
+
+  test('is carried over by `migrate`', async () => {
+    const { cluster, leader } = await startReplicas(buildPlayer('1', 'on', 'old'));
+    for (const type of ['next', 'pause']) await cluster.await(commit(leader.actor, { type }));
+    cluster.machine = buildPlayer('2', 'on', 'new');
+    cluster.options = {
+      migrate: ({ value, context, history }) => ({
+        value,
+        context,
+        history: JSON.parse(JSON.stringify(history).replace('.old', '.new')),
+      }),
+    };
+    await restartAll(cluster);
+    const { actor } = (await cluster.awaitLeader()).follower;
+    expect((await cluster.await(commit(actor, { type: 'resume' }))).value).toEqual({ on: 'new' });
+  });
+});
+
+test('the state of a `fromTransition` child is converted once, with that of its parent', async () => {
+  const states = { a: { invoke: { id: 'c', src: 'count' } } };
+  const before = fromTransition((count: number) => count + 1, 0);
+  const after = fromTransition(({ total }) => ({ total: total + 1 }), { total: 0 });
+  const { cluster, leader } = await startReplicas(build(states, '1', { count: before }));
+  await cluster.await(commit(leader.actor.getSnapshot().children.c, { type: 'add' }));
+  cluster.machine = build(states, '2', { count: after });
+  cluster.options = {
+    migrate: ({ value, context }) => ({
+      value,
+      context,
+      migrateReducer: ({ id, src, context: total }) => id === 'c' && src === 'count' && { total },
+    }),
+  };
+  for (const total of [2, 3]) {
+    await restartAll(cluster);
+    const { c } = (await cluster.awaitLeader()).follower.actor.getSnapshot().children;
+    expect(await cluster.await(commit(c, { type: 'add' }))).toMatchObject({ context: { total } });
+  }
+});
+
+test('a migration takes the `always` transitions that it enables, and a failover takes none', async () => {
+  const entered: string[] = [];
+  let isReady = false;
+  const c = { entry: () => entered.push('c') };
+  const b = { entry: () => entered.push('b'), always: { guard: () => isReady, target: 'c' } };
+  const buildBoth = (version: string, a: object) =>
+    build({ a: { invoke: { id: 'child', src: 'child' } } }, version, {
+      child: build({ a, b, c }, version),
+    });
+  const { cluster } = await startReplicas(buildBoth('1', {}));
+  cluster.machine = buildBoth('2', { always: 'b' });
+  cluster.options = { migrate: ({ value, context }) => ({ value, context }) };
+  for (const _ of ['migrates', 'fails over']) {
+    await restartAll(cluster);
+    const values = cluster.all.map(
+      ({ actor }) => actor.getSnapshot().children.child.getSnapshot().value,
+    );
+    expect([values, entered]).toEqual([['b', 'b', 'b'], ['b']]);
+    isReady = true;
+  }
 });
 
 test('a leader that cannot resume the migrated state hands over to an old member', async () => {
