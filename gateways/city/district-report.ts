@@ -4,10 +4,10 @@
  * for the nodes.
  */
 
+import { runningPlanOf } from '../../machines/district/commands/adjustments.ts';
 import type { DistrictAlarm } from '../../protocol/alarms.ts';
 import { formatAuthor } from '../../protocol/cluster/audit.ts';
 import { formatLogCommand, isOperatorCommand } from '../../protocol/district/log/command-traits.ts';
-import { planOf } from '../../protocol/district/log/free-plans.ts';
 import type { Command, State } from '../../protocol/district/log/log-commands.ts';
 import { markFreeIntersections, summariseCycle } from '../../protocol/district/plan.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
@@ -60,7 +60,7 @@ export const buildSummary = (
     alarms.flatMap(({ alarm, node }) => (alarm === 'lampsLatched' ? [node] : [])),
   );
   const { preemptions = [], orders = [] } = state;
-  const plan = planOf(state);
+  const plan = runningPlanOf(state);
   return {
     ...header,
     ...(leader !== null && { leader }),

@@ -8,6 +8,7 @@
 import { fromCallback } from 'xstate';
 import type { LampHandlers, OpenLamps } from '../../actors/district/io/lamps.ts';
 import type { OpenSensors, SensorListener } from '../../actors/district/io/sensors.ts';
+import { runningPlanOf } from '../../machines/district/commands/adjustments.ts';
 import {
   createSubscriber,
   type StatusMessage,
@@ -127,7 +128,7 @@ export class Member {
     } else if (event.type === 'timetable.selected') {
       this.#storePlan(event.plan);
     } else if (event.type === 'replica.restored' && event.state.plan) {
-      this.#storePlan(planOf(event.state) ?? null);
+      this.#storePlan(runningPlanOf(event.state) ?? null);
     } else if (event.type === 'replica.committed' && event.command.kind === 'plan.adopt') {
       this.#storePlan(planOf(event.command));
       const { id: plan, intersections } = event.command.plan;

@@ -32,7 +32,7 @@ export interface StateMachine<S extends State = State, C extends Command = Comma
   /** True if `replica.committed` is to say when the entry was appended. */
   isTimed?(command: C): boolean;
   /** True if the command can change so much that `replica.restored` is to follow its commit. */
-  isRestoring?(command: C): boolean;
+  isRestoring?(command: C, before: S, after: S): boolean;
   /** Returns the digests that `peer` emits in `replica.behind`, ahead of entries that it has missed. */
   describeBacklog?(state: S, peer: string, missed: readonly Entry<C>[]): string[] | undefined;
 }

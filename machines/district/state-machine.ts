@@ -9,6 +9,7 @@ import {
 } from '../../protocol/district/log/log-commands.ts';
 import type * as cluster from '../cluster/consensus/replica-state.ts';
 import type { StateMachine } from '../cluster/state-machine.ts';
+import { listAdjustments } from './commands/adjustments.ts';
 import { changesPlanSet } from './commands/plan-set.ts';
 import { listOrdersInForce, mayChangeOrders } from './orders/missed-orders.ts';
 import { expandCommand, refuseProposal } from './proposals/leader-rules.ts';
@@ -30,10 +31,12 @@ export const districtStateMachine: StateMachine<State, Command> = {
   // A call runs from when it enters the log, and may be committed much later (`orders/calls.ts`).
   isTimed: isNetworkCall,
   // What these commands put in force follows only from the state, so machines read it as a snapshot.
-  isRestoring: (command) =>
-    command.kind === 'merge.record'
+  isRestoring: (command, before, after) =>
+    before.adjustments !== after.adjustments ||
+    (command.kind === 'plan.adopt' && listAdjustments(after).length > 0) ||
+    (command.kind === 'merge.record'
       ? (command.records ?? command.keeper) !== undefined
-      : changesPlanSet(command),
+      : changesPlanSet(command)),
   describeBacklog: (state, peer, missed) =>
     missed.some(({ command }) => mayChangeOrders(command))
       ? listOrdersInForce(state, peer)

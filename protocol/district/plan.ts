@@ -165,6 +165,14 @@ export type NumberedPlan = Static<typeof numberedPlanSchema>;
 export type Plan = Static<typeof planSchema>;
 export type IntersectionPlan = Plan['intersections'][number];
 
+export const runningPlanSchema = extendSchema(
+  planSchema,
+  { adjusted: Type.Optional(Type.Array(name)) },
+  { additionalProperties: false, title: 'Running plan' },
+);
+/** A plan as it runs. `adjusted` lists the intersections whose timing is the leader's. */
+export type RunningPlan = Static<typeof runningPlanSchema>;
+
 /** True if any of the plans names coordinated signal groups for an intersection. */
 export const hasCoordinatedGroups = (plans: readonly Plan[], intersection: string): boolean =>
   plans.some(({ intersections }) =>

@@ -3,6 +3,7 @@
  * and whatever its files say.
  */
 
+import { runningPlanOf } from '../../machines/district/commands/adjustments.ts';
 import { runsNamedPlan } from '../../machines/district/commands/plan-ids.ts';
 import { findTimingProblem } from '../../machines/signals/coordination/configured-plans.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
@@ -87,7 +88,7 @@ export class TimingChecker {
 
   #checkRunning(node: ObservedNode, state: State): void {
     const running = node.leader() === null ? undefined : node.followedPlan?.();
-    const committed = planOf(state);
+    const committed = runningPlanOf(state);
     if (!running || running.plan === committed) return;
     const expected = describeTiming(committed, running.intersection);
     if (expected === undefined || expected === describeTiming(running.plan, running.intersection))

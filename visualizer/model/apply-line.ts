@@ -4,6 +4,7 @@
  * model for earlier points in time.
  */
 
+import { runningPlanOf } from '../../machines/district/commands/adjustments.ts';
 import { applyOrder, endOrders } from '../../machines/district/commands/overrides.ts';
 import { applyAlarmChange } from '../../protocol/alarms.ts';
 import { isVacant } from '../../protocol/cluster/roster.ts';
@@ -328,10 +329,12 @@ const applyLocalEvent = (district: DistrictView, line: LineOf<'fact'>, event: Fa
       const lastIndex = logOf(district, clusterOf(district, line.node)).at(-1)?.index ?? 0;
       const isNew = index >= lastIndex;
       const isAhead = index > lastIndex;
-      const plan = planOf(state);
-      if (plan && isNew && district.plan?.plan.id !== plan.id) {
+      const plan = runningPlanOf(state);
+      if (plan && isNew) {
         const intersections = state.members.flatMap(({ intersection }) => intersection ?? []);
-        district.plan = { plan: markFreeIntersections(plan, intersections), sinceMs: t };
+        // An edit or an adjustment changes the timings of a plan, and keeps its id.
+        const sinceMs = district.plan?.plan.id === plan.id ? district.plan.sinceMs : t;
+        district.plan = { plan: markFreeIntersections(plan, intersections), sinceMs };
       }
       if (isNew) district.orders = state.orders ?? [];
       if (isNew && state.voters.length > 0) district.voters = state.voters;

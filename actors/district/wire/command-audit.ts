@@ -2,6 +2,7 @@
  * Completes the audit data of a received command. The sender states the user and the gateway, but
  * the key and the time come from the receiving node, so that a sender cannot forge them.
  */
+import { isAdjustment } from '../../../machines/district/commands/adjustments.ts';
 import { MAIN_KEY_NAME, readAudit, readReason } from '../../../protocol/cluster/audit.ts';
 import type { Authorship } from '../../../protocol/cluster/message-authentication.ts';
 import type { Command } from '../../../protocol/district/log/log-commands.ts';
@@ -29,6 +30,7 @@ export const stampCommand = (command: Command, { author, atMs }: Receipt): Comma
 
 /** Gives the time to a change of plans that no person has asked for, because no machine has a wall clock. */
 export const stampOwnCommand = (command: Command, readWallMs: () => number): Command =>
-  (command.kind === 'plan.adopt' || command.kind === 'plans.load') && !('by' in command)
+  (command.kind === 'plan.adopt' || command.kind === 'plans.load' || isAdjustment(command)) &&
+  !('by' in command)
     ? { ...command, atMs: readWallMs() }
     : command;

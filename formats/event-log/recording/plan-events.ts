@@ -1,4 +1,5 @@
 /** Derives coordination events from the active plan: pattern, cycle length, offset and splits. */
+import { runningPlanOf } from '../../../machines/district/commands/adjustments.ts';
 import { mod, roundToMs } from '../../../protocol/arithmetic.ts';
 import { planOf } from '../../../protocol/district/log/free-plans.ts';
 import { cycleTimingOf, NO_CYCLE, type Plan, runsFree } from '../../../protocol/district/plan.ts';
@@ -70,7 +71,7 @@ export const createPlanEvents = ({
 
   return {
     handle: (fact, at): CabinetEvent[] => {
-      if (fact.type === 'replica.restored') adopted = planOf(fact.state) ?? adopted;
+      if (fact.type === 'replica.restored') adopted = runningPlanOf(fact.state) ?? adopted;
       if (fact.type === 'timetable.selected') adopted = fact.plan;
       if (fact.type === 'replica.committed' && fact.command.kind === 'plan.adopt') {
         adopted = planOf(fact.command);

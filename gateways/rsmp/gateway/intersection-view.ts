@@ -4,6 +4,7 @@
  */
 
 import { createHash } from 'node:crypto';
+import { runningPlanOf } from '../../../machines/district/commands/adjustments.ts';
 import { isAutomaticPlan } from '../../../machines/district/commands/plan-ids.ts';
 import type { DistrictAlarm } from '../../../protocol/alarms.ts';
 import { isGreen, type Lamp } from '../../../protocol/cabinet/lamp.ts';
@@ -12,7 +13,6 @@ import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { InboundMessage } from '../../../protocol/district/events/event.ts';
 import { agreedPlansOf } from '../../../protocol/district/log/agreed-plans.ts';
-import { planOf } from '../../../protocol/district/log/free-plans.ts';
 import type { Preemption, State } from '../../../protocol/district/log/log-commands.ts';
 import type { Order } from '../../../protocol/district/log/operator-orders.ts';
 import {
@@ -303,7 +303,7 @@ export class IntersectionView {
 
   #planStatus() {
     const { district, state, planTimeMs } = this.#options;
-    const plan = planOf(state());
+    const plan = runningPlanOf(state());
     const { intersection } = this;
     const plans = toTimePlans(agreedPlansOf(state(), district), this.numbers, {
       intersection,

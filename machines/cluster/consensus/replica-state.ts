@@ -246,11 +246,12 @@ export const commitThrough = (
   let state = replica.state;
   const emits: Emitted[] = [];
   entriesAfter(replica.log, replica.commit, index - replica.commit).forEach((entry, k) => {
-    state = applyEntry(stateMachine, state, entry.command);
+    const before = state;
+    state = applyEntry(stateMachine, before, entry.command);
     const position = { index: replica.commit + k + 1, term: entry.term, state };
     const time = findAppendTime(replica, position);
     emits.push({ type: 'replica.committed', command: entry.command, ...position, ...time });
-    if (stateMachine.isRestoring?.(entry.command))
+    if (stateMachine.isRestoring?.(entry.command, before, state))
       emits.push({ type: 'replica.restored', ...position });
   });
   const compacted = compact({ ...dropAppendTimes(replica, index), state, commit: index });

@@ -3,6 +3,7 @@
 import type { Decoded, DecodedKind } from '../../../protocol/district/log/decoded-command.ts';
 import { clusterHandlers } from '../../cluster/commands/cluster-commands.ts';
 import { applyActorCommit } from '../../cluster/member/state-machine.ts';
+import { adjustmentHandlers } from './adjustments.ts';
 import { admissionHandlers } from './admission.ts';
 import { callHandlers } from './calls.ts';
 import { changeoverHandlers } from './changeovers.ts';
@@ -32,6 +33,7 @@ const HANDLERS: CommandHandlers<HandledKind> = {
   ...contractHandlers,
   ...planHandlers,
   ...planSetHandlers,
+  ...adjustmentHandlers,
   ...timetableHandlers,
   ...overrideHandlers,
   ...callHandlers,

@@ -10,6 +10,7 @@ import { listHistory } from '../../../protocol/district/log/history.ts';
 import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import { targetsOf } from '../../../protocol/district/log/operator-orders.ts';
 import { descriptionOf } from '../../../protocol/district/log/roster.ts';
+import { isAdjustment } from '../commands/adjustments.ts';
 import type { Transition } from '../commands/command-handler.ts';
 import { hasCorridorPlan, operatorPlanOf } from '../commands/plan-ids.ts';
 import { changesPlanSet } from '../commands/plan-set.ts';
@@ -48,6 +49,9 @@ const listNamed = ({ decoded: command, before, after }: Transition): readonly st
       return command.retire.intersections;
     case 'alarm.acknowledge':
       return descriptionOf(before, command.acknowledges) ? [command.acknowledges] : [];
+    case 'plan.adjust':
+    case 'plan.assess':
+      return command.intersections;
     case 'plan.adopt':
       return after.plan?.intersections.map(({ id }) => id) ?? [];
     default:
@@ -78,14 +82,16 @@ const limitSize = (change: Change): Change => {
 
 /** A plan of a corridor has no person behind it, although a gateway proposes it. */
 const isAutomatic = ({ command, after }: Transition): boolean => {
-  if (command.kind !== 'plan.adopt') return command.kind === 'merge.record';
+  if (command.kind !== 'plan.adopt')
+    return command.kind === 'merge.record' || isAdjustment(command);
   return hasCorridorPlan(after) || !(hasAuthor(command) || operatorPlanOf(after));
 };
 
 const createDetailedEntry = (transition: Transition): HistoryEntry | undefined => {
   const { command } = transition;
   const changes = listChanges(transition).map(limitSize);
-  if (changes.length === 0 && !hasAuthor(command) && !changesPlanSet(command)) return undefined;
+  const isListed = hasAuthor(command) || changesPlanSet(command) || isAdjustment(command);
+  if (changes.length === 0 && !isListed) return undefined;
   const entry = createEntry(command);
   const ids = new Set([...listNamed(transition), ...changes.flatMap(listIntersections)]);
   return {

@@ -20,6 +20,7 @@ import { formatStoredOverride } from '../../../protocol/district/log/order-text.
 import { keyOfSetting, type PlanSetting } from '../../../protocol/district/log/plan-settings.ts';
 import { intersectionsOf } from '../../../protocol/district/log/roster.ts';
 import { type Plan, summariseCycle } from '../../../protocol/district/plan.ts';
+import { runningPlanOf } from '../commands/adjustments.ts';
 import { isPlanReleased, operatorPlanOf, planNameOf } from '../commands/plan-ids.ts';
 import { measureChars } from './retention.ts';
 import { listValueChanges } from './value-changes.ts';
@@ -114,6 +115,19 @@ const compareRunning = (before: State, after: State, isAdopted: boolean): Change
   return [running, ...timings];
 };
 
+/** Compares the running timings where an adjustment begins, changes or ends. */
+const compareAdjusted = (before: State, after: State): Change[] => {
+  if (before.adjustments === after.adjustments) return [];
+  const [former, next] = [runningPlanOf(before), runningPlanOf(after)];
+  const [from, to] = [listTimings(former), listTimings(next)];
+  const ids = new Set([former, next].flatMap((plan) => plan?.adjusted ?? []));
+  return [...ids].flatMap((intersection): Change[] => {
+    const [was, is] = [from.get(intersection), to.get(intersection)];
+    const isSame = canonicalJson(was) === canonicalJson(is);
+    return isSame ? [] : [{ kind: 'timing', intersection, ...fromTo(was, is) }];
+  });
+};
+
 const compareDescriptions = (before: State, after: State): Change[] => {
   if (before.members === after.members) return [];
   const former = new Map(intersectionsOf(before).map((one) => [one.id, one]));
@@ -161,6 +175,7 @@ export const listTimingChanges = (
   ...compareDescriptions(before, after),
   ...compareSettings(before, after),
   ...compareRunning(before, after, isAdopted),
+  ...compareAdjusted(before, after),
 ];
 
 export const listOverrideChanges = (before: State, after: State): Change[] => [

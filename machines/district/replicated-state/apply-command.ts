@@ -12,6 +12,7 @@ import {
 import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
 import { createInitialState } from '../../cluster/commands/cluster-commands.ts';
 import { isRefusal, memoiseApply, type Refusal } from '../../cluster/state-machine.ts';
+import { dropLapsedAdjustments } from '../commands/adjustments.ts';
 import type { Transition } from '../commands/command-handler.ts';
 import { handlerOf } from '../commands/handler-table.ts';
 import { recordInHistory } from '../history/recording.ts';
@@ -34,7 +35,8 @@ const record = (transition: Transition): State =>
 export const evaluate = memoiseApply<State, Command>((state, command) => {
   const decoded = decodeCommand(command);
   const after = runHandler(state, decoded);
-  return isRefusal(after) ? after : record({ before: state, command, decoded, after });
+  if (isRefusal(after)) return after;
+  return record({ before: state, command, decoded, after: dropLapsedAdjustments(state, after) });
 });
 
 /** Returns the state after applying `command`. An invalid command leaves the state unchanged. */

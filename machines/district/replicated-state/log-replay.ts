@@ -14,6 +14,7 @@ import type { Snapshot, StoredLog } from '../../../protocol/district/log/stored-
 import type { Plan } from '../../../protocol/district/plan.ts';
 import type { LogPosition } from '../../cluster/consensus/log.ts';
 import { isSuperseded, replayStoredLog } from '../../cluster/consensus/stored-log.ts';
+import { adjustPlan, runningPlanOf } from '../commands/adjustments.ts';
 import { evaluate } from './apply-command.ts';
 
 type LogEvent = FactOf<'replica.committed' | 'replica.restored'>;
@@ -33,13 +34,14 @@ export const skipReplay = (event: LogEvent, storedEnd?: LogPosition): LogEvent |
   return { type: 'replica.restored', index, term, state, at };
 };
 
-/** Returns the plan that an event puts in force, if any. */
+/** Returns the plan that an event puts in force, if any, with the leader's adjustments. */
 export const findNewPlan = (
   event: LogEvent | FactOf<'timetable.selected'>,
   storedEnd?: LogPosition,
 ): Plan | undefined => {
   if (event.type === 'timetable.selected') return event.plan;
   const current = skipReplay(event, storedEnd);
-  if (current?.type === 'replica.restored') return planOf(current.state);
-  return current?.command.kind === 'plan.adopt' ? planOf(current.command) : undefined;
+  if (current?.type === 'replica.restored') return runningPlanOf(current.state);
+  if (current?.command.kind !== 'plan.adopt') return undefined;
+  return adjustPlan(planOf(current.command), current.state ?? {});
 };

@@ -10,10 +10,10 @@
 
 import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
-import { planOf } from '../../../protocol/district/log/free-plans.ts';
 import { intersectionsOf } from '../../../protocol/district/log/roster.ts';
 import type { StoredLog } from '../../../protocol/district/log/stored-log.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
+import { runningPlanOf } from '../../district/commands/adjustments.ts';
 import { apply, initialState } from '../../district/replicated-state/apply-command.ts';
 
 /**
@@ -31,5 +31,5 @@ export const recoverStoredPlan = (
   );
   const stored = intersectionsOf(state).find(({ id }) => id === intersection?.id);
   const isUnchanged = canonicalJson(stored) === canonicalJson(intersection);
-  return (isUnchanged && planOf(state)) || null;
+  return (isUnchanged && runningPlanOf(state)) || null;
 };

@@ -16,12 +16,13 @@ import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { Emitted, FactOf } from '../../../protocol/district/events/event.ts';
-import { planOf, withPlan } from '../../../protocol/district/log/free-plans.ts';
+import { withPlan } from '../../../protocol/district/log/free-plans.ts';
 import type { State } from '../../../protocol/district/log/log-commands.ts';
 import { intersectionsOf } from '../../../protocol/district/log/roster.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
 import type { LogPosition } from '../../cluster/consensus/log.ts';
+import { adjustPlan, runningPlanOf } from '../../district/commands/adjustments.ts';
 import { type PlanFile, readPlanFile, resolvePlans } from '../../district/commands/plan-sources.ts';
 import { applyEventToState, initialState } from '../../district/replicated-state/apply-command.ts';
 import { skipReplay } from '../../district/replicated-state/log-replay.ts';
@@ -130,8 +131,8 @@ export const timetableMachine = setup({
       if (choice && isSnapshot)
         enqueue.emit({ type: 'clock.wake', id: REPEAT_TIMER_ID, atMs: event.at });
     }),
-    repeatChoice: enqueueActions(({ context: { choice }, enqueue }) => {
-      if (choice) enqueue.emit({ type: 'timetable.selected', plan: choice });
+    repeatChoice: enqueueActions(({ context: { choice, state }, enqueue }) => {
+      if (choice) enqueue.emit({ type: 'timetable.selected', plan: adjustPlan(choice, state) });
     }),
     recordTimeBase: assign(({ event }) => {
       assertEvent(event, 'timebase.changed');
@@ -147,11 +148,11 @@ export const timetableMachine = setup({
       const plan = selectOwnPlan(context, event);
       if (!plan) return;
       enqueue.assign({ choice: plan, count: context.count + 1 });
-      enqueue.emit({ type: 'timetable.selected', plan });
+      enqueue.emit({ type: 'timetable.selected', plan: adjustPlan(plan, context.state) });
     }),
     restoreCommittedPlan: enqueueActions(({ context: { state }, enqueue }) => {
       enqueue.assign({ choice: null });
-      const plan = planOf(state);
+      const plan = runningPlanOf(state);
       if (plan) enqueue.emit({ type: 'timetable.selected', plan });
     }),
   },

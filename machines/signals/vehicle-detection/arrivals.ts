@@ -119,7 +119,12 @@ export const arrivalsMachine = setup({
         perHour: Math.round(flow * SECONDS_PER_HOUR),
         used: Math.round(greenUtilisationOf(greenUtilisation, group) * 1000) / 1000,
       }));
-      const report = { intersection: intersection.id, flows };
+      const report = {
+        intersection: intersection.id,
+        flows,
+        waiting: Math.round(greenUtilisation.waiting * 100) / 100,
+        ...(context.links.some((link) => 'district' in link) && { hasBorder: true }),
+      };
       enqueue.assign({ flowsReportedMs: event.at });
       enqueue.emit(
         leader === id

@@ -17,4 +17,6 @@ export const flowFields = {
     }),
     { maxItems: GROUPS_MAX },
   ),
+  waiting: Type.Optional(Type.Number({ minimum: 0, maximum: FLOW_MAX })),
+  hasBorder: Type.Optional(Type.Boolean()),
 };

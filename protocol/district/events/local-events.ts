@@ -11,7 +11,7 @@ import { CONTROLS, intersectionSchema } from '../district.ts';
 import { detectorAssignmentSchema } from '../lane.ts';
 import { stateSchema } from '../log/log-commands.ts';
 import { orderSchema } from '../log/operator-orders.ts';
-import { configuredPlanSchema, holidaysField, planSchema } from '../plan.ts';
+import { configuredPlanSchema, holidaysField, runningPlanSchema } from '../plan.ts';
 import { timetableSchema } from '../plan-timetable.ts';
 import { modeReportSchema } from '../status/control-mode.ts';
 import { terminationSchema } from '../status/green-reasons.ts';
@@ -332,7 +332,7 @@ export const facts = {
     isDark: Type.Boolean(),
   }),
   /** The node runs a plan that it has selected without a leader, or the committed one again. */
-  'timetable.selected': Type.Object({ plan: planSchema }),
+  'timetable.selected': Type.Object({ plan: runningPlanSchema }),
   /**
    * A stage turned green. `plan` and `call` identify the signal plan or the call that the stage
    * serves, if any. `mode` is `adaptive` or `actuated` (timed by sensors), `coordinated` (timed by

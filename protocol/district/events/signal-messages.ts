@@ -102,6 +102,14 @@ export const signalMessages = {
         flowFields.flows,
         'Traffic measurements for each signal group, averaged over five to ten minutes. `perHour` is the flow in vehicles per hour. `used` is the fraction of time in which the signal group was green and vehicles were leaving its busiest lane.',
       ),
+      waiting: optional(
+        flowFields.waiting,
+        'Number of vehicles that wait at the intersection, averaged over five minutes.',
+      ),
+      hasBorder: optional(
+        flowFields.hasBorder,
+        'True if the intersection has a link into another district.',
+      ),
     }),
   },
   'arrivals.forecast': {

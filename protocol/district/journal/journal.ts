@@ -9,7 +9,7 @@ import { type VoteRefusalCode, voteRefusalCodeSchema } from '../../cluster/reaso
 import { recordOf, type Static, Type } from '../../schema.ts';
 import type { Fact } from '../events/event.ts';
 import { facts, UNJOURNALED_FACTS } from '../events/local-events.ts';
-import { type Plan, planSchema } from '../plan.ts';
+import { type Plan, runningPlanSchema } from '../plan.ts';
 import { type ModeReport, modeReportSchema } from '../status/control-mode.ts';
 import { type ActivityRecord, activityFields } from './activity-lines.ts';
 import { type InjectedFault, injectedFaultSchema } from './injected-fault.ts';
@@ -248,7 +248,7 @@ export const journalTable = {
     ),
   }),
   /** The node runs a plan that it has selected without a leader, or the committed plan again. */
-  timetable: Type.Object({ ...common, kind: Type.Literal('timetable'), plan: planSchema }),
+  timetable: Type.Object({ ...common, kind: Type.Literal('timetable'), plan: runningPlanSchema }),
   /**
    * A node process under `greenwave up` started or exited, or was stopped or continued by a signal.
    */

@@ -22,7 +22,9 @@ const changeSchema = Type.Union(
   [
     Type.Object({
       kind: Type.Literal('timing'),
-      plan: Type.Optional(Type.String({ description: 'Absent if another plan began to run.' })),
+      plan: Type.Optional(
+        Type.String({ description: 'Absent if another plan began to run, or for an adjustment.' }),
+      ),
       intersection: Type.String(),
       ...fromTo(signalTimingSchema),
     }),

@@ -23,6 +23,14 @@ import { count, type Static, type TSchema, Type } from '../../schema.ts';
 import { GROUPS_MAX, INTERSECTION_LINKS_MAX, intersectionSchema, linkSchema } from '../district.ts';
 import { describeCycle, planSchema } from '../plan.ts';
 import { timetableSchema } from '../plan-timetable.ts';
+import {
+  ADJUSTMENTS_FEATURE,
+  adjustCommandSchema,
+  adjustmentSchema,
+  assessCommandSchema,
+  formatAdjustment,
+  formatAssessment,
+} from './adjustments.ts';
 import type { CommandDefinition, OverloadedDefinition } from './command-definition.ts';
 import { freeIntersectionsSchema, planOf } from './free-plans.ts';
 import { historyFields } from './history.ts';
@@ -315,6 +323,25 @@ export const commandTable = {
     }),
     feature: null,
     text: (command) => `plan ${command.plan.id}, ${describeCycle(planOf(command))}`,
+  }),
+  /**
+   * Lays other `timings` over the running plan at a set of linked `intersections`, in place of any
+   * earlier ones. Only the leader proposes it. It is invalid if their timings in the plan have changed.
+   */
+  'plan.adjust': defineCommand({
+    schema: adjustCommandSchema,
+    signature: 'operator',
+    permission: null,
+    feature: ADJUSTMENTS_FEATURE,
+    text: formatAdjustment,
+  }),
+  /** Keeps an adjustment, or restores the timings from before it, by the waits that were measured. */
+  'plan.assess': defineCommand({
+    schema: assessCommandSchema,
+    signature: 'operator',
+    permission: null,
+    feature: ADJUSTMENTS_FEATURE,
+    text: formatAssessment,
   }),
   /**
    * Changes settings of the named plans or the schedule, and the running plan if it is one of them.
@@ -726,6 +753,7 @@ export const stateSchema = Type.Object(
       ),
     ),
     planSet: Type.Optional(planSetSchema),
+    adjustments: Type.Optional(Type.Array(adjustmentSchema)),
     contract: stateFields.contract,
     timescales: Type.Optional(Type.Array(timescaleSchema)),
     entered: Type.Optional(Type.Array(registrationSchema)),

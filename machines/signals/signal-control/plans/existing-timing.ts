@@ -3,7 +3,7 @@
  *
  * A plan has only stages and splits, whereas a program's green intervals time each signal group. A
  * node whose entry equals the existing timing therefore runs the green intervals themselves, so
- * that a plan can leave an intersection exactly as it was. Under the plans of automatic retiming,
+ * that a plan can leave an intersection exactly as it was. Under the leader's adjustments,
  * it also runs them with other splits and offsets (`stretched-program.ts`). Any other entry runs
  * stage by stage.
  */
@@ -17,7 +17,7 @@ import type {
   Program,
 } from '../../../../protocol/district/district.ts';
 import { hasInnerStopLines } from '../../../../protocol/district/inner-stop-lines.ts';
-import type { IntersectionPlan, Plan } from '../../../../protocol/district/plan.ts';
+import type { IntersectionPlan, Plan, RunningPlan } from '../../../../protocol/district/plan.ts';
 import { findShortWindows } from '../../../../protocol/district/plan-windows.ts';
 import { isShared } from '../../../../protocol/district/queries.ts';
 import { memoise, memoiseLatest } from '../../../../protocol/memoise.ts';
@@ -37,10 +37,12 @@ export type SignalTiming = IntersectionPlan & {
   readonly stretchesCycleGreens?: true;
 };
 
-const toTiming = (plan: Plan, planned: IntersectionPlan): SignalTiming => ({
+const toTiming = (plan: RunningPlan, planned: IntersectionPlan): SignalTiming => ({
   cycleS: plan.cycleS,
   ...planned,
-  ...(allowsStretching(plan) && { stretchesCycleGreens: true }),
+  ...((allowsStretching(plan) || plan.adjusted?.includes(planned.id)) && {
+    stretchesCycleGreens: true,
+  }),
 });
 
 export const listTimings = (plan: Plan): SignalTiming[] =>

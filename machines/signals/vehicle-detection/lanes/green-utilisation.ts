@@ -29,12 +29,15 @@ export interface GreenUtilisation {
   /** Number of sensor updates included in the moving averages, at most `UTILISATION_STEPS_MAX`. */
   readonly steps: number;
   readonly uses: readonly LaneUtilisation[];
+  /** The mean number of vehicles that have stopped, and have yet to pass their stop line. */
+  readonly waiting: number;
 }
 
 export const initialGreenUtilisation = ({
   groups,
 }: Pick<Intersection, 'groups'>): GreenUtilisation => ({
   steps: 0,
+  waiting: 0,
   uses: groups.flatMap(({ id: group, movements = [] }) =>
     [...new Set(movements.map(({ from }) => from))].map((lane) => ({ group, lane, used: 0 })),
   ),
@@ -58,7 +61,10 @@ export const updateGreenUtilisation = (
     const sample = usedLanes.has(lane) ? (lookUp(weights, group) ?? 0) : 0;
     return { group, lane, used: used + (sample - used) / steps };
   });
-  return { steps, uses };
+  let waiting = 0;
+  for (const { vehicles } of expected.lanes)
+    for (const { waitedS } of vehicles) if (waitedS > 0) waiting += 1;
+  return { steps, uses, waiting: previous.waiting + (waiting - previous.waiting) / steps };
 };
 
 /** Returns the green utilisation of a signal group on its busiest lane. */
