@@ -11,6 +11,7 @@ import { findSumo } from '../../formats/sumo/io/executables.ts';
 import { asOperatorError } from '../../formats/sumo/operator-errors.ts';
 import { readScenario, type SumoScenario } from '../../formats/sumo/scenario.ts';
 import { isUtdfFile } from '../../formats/synchro/import/import-synchro.ts';
+import { CYCLE_S_MAX } from '../../machines/signals/timing-search/search/cycle-search.ts';
 import { DEFAULT_MAX_WAIT_S } from '../../protocol/district/signal-rules.ts';
 import { parseDuration } from '../../protocol/time-span.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
@@ -33,7 +34,6 @@ import { buildRetimingStudy, DIAGRAM_RUNS } from '../../studies/report/retime-re
 import { DEFAULT_CYCLES, type RetimeProgress, retime } from '../../studies/retime-sumo/retime.ts';
 import type { CycleRange } from '../../studies/retime-sumo/timing.ts';
 import { buildTimingSheet } from '../../studies/retime-sumo/timing-sheet.ts';
-import { CYCLE_S_MAX } from '../../studies/retime-synchro/search/cycle-search.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { wholeDurationInRange } from '../options/durations.ts';
 import { forceOption } from '../options/force-option.ts';

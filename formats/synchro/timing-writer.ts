@@ -2,11 +2,12 @@
  * Writes new cycles, splits, offsets and phase orders into the text of a UTDF file. Only their cells
  * change, so that the file keeps its layout and everything that Greenwave does not read.
  */
+
+import { changeOf, wrapToCycle } from '../../machines/signals/timing-search/model/phases.ts';
 import { roundToMs } from '../../protocol/arithmetic.ts';
 import { createCellEditor } from './cell-editor.ts';
 import type { Controller } from './utdf/controller.ts';
-import { wrapToCycle } from './utdf/cycle-time.ts';
-import { changeOf, type Phase } from './utdf/phases.ts';
+import type { Phase } from './utdf/phases.ts';
 import type { Row } from './utdf/records.ts';
 import { SynchroError, type Tables } from './utdf/tables.ts';
 

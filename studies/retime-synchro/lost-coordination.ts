@@ -3,7 +3,7 @@ import type { Controller } from '../../formats/synchro/utdf/controller.ts';
 import type { Streets } from '../../formats/synchro/utdf/streets.ts';
 import { findCommonCycleS } from '../../machines/signals/coordination/own-cycle.ts';
 import { mod } from '../../protocol/arithmetic.ts';
-import { runsFree, type SignalLink } from './analysis/network.ts';
+import { isUncoordinated, type SignalLink } from './analysis/network.ts';
 
 export interface LostCoordination {
   /** The id and the streets of the neighbour. */
@@ -30,7 +30,8 @@ export const findLostCoordination = (
 ): LostCoordination[] => {
   const found = new Map<string, LostCoordination>();
   for (const { from, to } of links) {
-    if (runsFree(from) || runsFree(to) || !findCommonCycleS(from.cycleS, to.cycleS)) continue;
+    if (isUncoordinated(from) || isUncoordinated(to) || !findCommonCycleS(from.cycleS, to.cycleS))
+      continue;
     for (const [before, { id, nodes, cycleS: oldS }] of [
       [from, to] as const,
       [to, from] as const,

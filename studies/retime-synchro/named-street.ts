@@ -1,7 +1,7 @@
 /** Finds the directions of the street whose progression the user favours. */
 import { normaliseStreet } from '../../formats/synchro/utdf/signal-selection.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import type { Arterial, Route } from './analysis/arterials.ts';
+import type { Arterial, SynchroRoute } from './analysis/arterials.ts';
 
 export interface NamedStreet {
   /** A street's name, words of it, or the title of one section. */
@@ -14,7 +14,7 @@ export interface NamedStreet {
 export const findNamedRoutes = (
   arterials: readonly Arterial[],
   { street, direction }: NamedStreet,
-): Set<Route> => {
+): Set<SynchroRoute> => {
   const routes = selectArterials(arterials, street).flatMap((one) => one.routes);
   if (direction === undefined) return new Set(routes);
   const wanted = normaliseStreet(direction).replaceAll(' ', '');

@@ -17,32 +17,52 @@ import { readControllers } from '../../formats/synchro/utdf/controller-reader.ts
 import { checkStreets } from '../../formats/synchro/utdf/street-checks.ts';
 import { readStreets } from '../../formats/synchro/utdf/streets.ts';
 import { SynchroError, type Tables } from '../../formats/synchro/utdf/tables.ts';
+import type { RunningTiming } from '../../machines/signals/timing-search/model/actuated-greens.ts';
+import {
+  assessApproach,
+  type GroupPerformance,
+} from '../../machines/signals/timing-search/model/performance.ts';
+import {
+  followTimings,
+  type Traffic,
+  timingOf,
+} from '../../machines/signals/timing-search/model/platoons.ts';
+import { assessQueues, type Queues } from '../../machines/signals/timing-search/model/queues.ts';
+import type { Timing } from '../../machines/signals/timing-search/model/search-input.ts';
+import { joinsSearch } from '../../machines/signals/timing-search/search/proposal.ts';
+import { searchTimings } from '../../machines/signals/timing-search/timing-search.ts';
 import type { ReportActivity } from '../../protocol/activity.ts';
 import type { DistrictFile } from '../../protocol/district/district.ts';
 import { RETIMED_ID } from '../retime-sumo/retimed-programs.ts';
-import type { RunningTiming } from './analysis/actuated-greens.ts';
-import { type Arterial, findArterials, type Route } from './analysis/arterials.ts';
-import { buildNetwork, findSignalLinks } from './analysis/network.ts';
-import { assessSignal, type GroupPerformance } from './analysis/performance.ts';
-import { computeTraffic, type Traffic } from './analysis/platoons.ts';
-import { assessQueues, type Queues } from './analysis/queues.ts';
+import { type Arterial, findArterials, type SynchroRoute } from './analysis/arterials.ts';
+import {
+  buildNetwork,
+  findSignalLinks,
+  type SynchroApproach,
+  toController,
+  toTiming,
+} from './analysis/network.ts';
 import { checkVolumes } from './analysis/volume-checks.ts';
 import { balanceVolumes, type VolumeLedger } from './analysis/volume-ledger.ts';
 import { findLostCoordination, type LostCoordination } from './lost-coordination.ts';
 import { findNamedRoutes, type NamedStreet } from './named-street.ts';
-import { joinsSearch, proposeTimings } from './proposal.ts';
-import { listGoals } from './search/progression.ts';
-import { prepareSignal, type SearchLimits, type SignalStudy, serveTiming } from './signal-study.ts';
+import {
+  findRunningTiming,
+  type PreparedSignal,
+  prepareSignal,
+  type SearchLimits,
+  toSignalInput,
+} from './signal-study.ts';
 import { assertSafeTiming } from './written-check.ts';
 
 export type BeforeAndAfter<T> = Readonly<Record<'before' | 'after', T>>;
 
-export interface SignalResult extends SignalStudy {
+export interface SignalResult extends PreparedSignal {
   readonly timing: BeforeAndAfter<Controller>;
   /** The average cycle that the controller runs with each timing. */
   readonly running: BeforeAndAfter<RunningTiming>;
   /** Both lists have the same lane groups in the same order. They are empty without counts. */
-  readonly performance: BeforeAndAfter<readonly (GroupPerformance & Queues)[]>;
+  readonly performance: BeforeAndAfter<readonly (GroupPerformance<SynchroApproach> & Queues)[]>;
 }
 
 export interface UtdfRetiming {
@@ -54,7 +74,7 @@ export interface UtdfRetiming {
   readonly arterials: readonly Arterial[];
   readonly progression: {
     readonly goal: 'keep' | 'favour' | 'least-delay';
-    readonly favoured: ReadonlySet<Route>;
+    readonly favoured: ReadonlySet<SynchroRoute>;
     /** The traffic under the timing that the study would propose if only delay counted. */
     readonly leastDelay: Traffic;
   };
@@ -99,58 +119,81 @@ export const retimeUtdf = (
     warn,
   );
   const links = findSignalLinks(streets, input.controllers);
-  const studies = buildNetwork(chosen, { streets, links, warn }).map((signal, k) => {
+  const network = buildNetwork(chosen, {
+    streets,
+    links,
+    warn,
+    readTiming: (one) => findRunningTiming(one, warn),
+  });
+  const studies = network.map((signal, k) => {
     onProgress?.(`preparing signal ${k + 1} of ${chosen.length}`);
-    return prepareSignal(signal, { ...limits, tables: input.tables, ids: input.ids, links, warn });
+    return prepareSignal(signal, { ...limits, tables: input.tables, links, warn });
   });
   const importSignals = (from: Tables) =>
     importTables(
       { ...from, plans: [], plan: RETIMED_ID },
       { name, plan: RETIMED_ID, only: input.ids, onProgress },
     );
-  const before = computeTraffic(new Map(studies.map(({ signal, existing }) => [signal, existing])));
+  const before = followTimings(network, new Map());
   const original = importSignals(input.tables);
-  const arterials = findArterials(original.district, [...before.timings.keys()]);
+  const arterials = findArterials(original.district, network);
   const isNamed = typeof progression === 'object';
-  const favoured = isNamed ? findNamedRoutes(arterials, progression) : new Set<Route>();
+  const favoured = isNamed ? findNamedRoutes(arterials, progression) : new Set<SynchroRoute>();
   const goal = isNamed ? 'favour' : (progression ?? 'keep');
-  const { decisions, leastDelay } = proposeTimings(studies, {
+  const found = searchTimings({
+    signals: studies.map(toSignalInput),
+    streets: arterials.map(({ routes }) =>
+      routes.map((route) => ({
+        isFavoured: favoured.has(route),
+        stops: route.stops.map(({ signal, lanes, phases, travelS, isCoordinated }) => ({
+          signal: signal.id,
+          group: lanes?.group.id,
+          phases,
+          travelS,
+          isCoordinated,
+        })),
+      })),
+    ),
+    keepsProgression: goal !== 'least-delay',
     cycles: limits.cycles,
     onProgress,
-    arterials,
-    goals: goal === 'least-delay' ? [] : listGoals(arterials, { favoured, existing: before }),
   });
   const { text, tables, retimed } = writeAndParse(
     input,
-    [...decisions.values()].flatMap((one) => one.retimed ?? []),
+    network.flatMap((signal) => {
+      const timing = found.retimed.get(signal.id);
+      return timing ? toController(signal, timing) : [];
+    }),
   );
-  const timings = new Map(before.timings);
+  const timings = new Map<string, Timing>();
   for (const study of studies) {
-    const written = retimed.get(study.signal.controller.id);
+    const written = retimed.get(study.signal.id);
     if (!written) continue;
     assertSafeTiming(study, written);
-    timings.set(study.signal, serveTiming(study.signal, written));
+    timings.set(written.id, toTiming(study.signal, written));
   }
-  const after = retimed.size > 0 ? computeTraffic(timings) : before;
+  const after = retimed.size > 0 ? followTimings(network, timings) : before;
   const signals = studies.map((study, k): SignalResult => {
     onProgress?.(`analysing signal ${k + 1} of ${studies.length}`);
     const { signal } = study;
     const { controller, missingCounts } = signal;
     const assess = (traffic: Traffic) =>
-      (missingCounts ? [] : assessSignal(signal, traffic)).map((one) => ({
-        ...one,
-        ...assessQueues(one, traffic),
-      }));
+      (missingCounts ? [] : signal.approaches.flatMap((one) => assessApproach(one, traffic))).map(
+        (one) => ({
+          ...one,
+          ...assessQueues(one, traffic),
+        }),
+      );
     const existing = assess(before);
     const performance = { before: existing, after: after === before ? existing : assess(after) };
     for (const warning of missingCounts ? [] : checkVolumes(signal, performance.before))
       warn({ place: controller.id, ...warning });
     const timing = { before: controller, after: retimed.get(controller.id) ?? controller };
     const running = {
-      before: study.existing.running,
-      after: (timings.get(signal) ?? study.existing).running,
+      before: timingOf(signal, before).running,
+      after: timingOf(signal, after).running,
     };
-    const kept = study.kept ?? decisions.get(study)?.kept;
+    const kept = study.kept ?? found.kept.get(signal.id);
     return { ...study, kept, timing, running, performance };
   });
   const imported = tables === input.tables ? original : importSignals(tables);
@@ -166,14 +209,14 @@ export const retimeUtdf = (
     ),
     traffic: { before, after },
     arterials,
-    progression: { goal, favoured, leastDelay: computeTraffic(leastDelay) },
+    progression: { goal, favoured, leastDelay: followTimings(network, found.leastDelay) },
     text,
     tables,
     district: validateImport('the new timing', imported).district,
     lostCoordination: findLostCoordination(retimed, {
       links,
       streets,
-      searchedIds: studies.filter(joinsSearch).map(({ signal }) => signal.controller.id),
+      searchedIds: network.filter(joinsSearch).map(({ id }) => id),
     }),
     warnings: studyWarnings,
     districtWarnings: warnings.slice(studyWarnings.length),

@@ -11,25 +11,39 @@ import {
   readOffsetReference,
 } from '../../formats/synchro/utdf/offset-reference.ts';
 import type { Tables } from '../../formats/synchro/utdf/tables.ts';
+import { isUnsignalised } from '../../machines/signals/timing-search/model/capacity-profiles.ts';
+import { groupsOf, runsFree } from '../../machines/signals/timing-search/model/network.ts';
+import type {
+  KeptReason,
+  SignalInput,
+} from '../../machines/signals/timing-search/model/search-input.ts';
+import { CYCLE_S_MAX } from '../../machines/signals/timing-search/search/cycle-search.ts';
+import type {
+  Partner,
+  SignalRequirements,
+} from '../../machines/signals/timing-search/search/requirements.ts';
+import {
+  followsRings,
+  measureCycleS,
+  type PhasePair,
+  readRings,
+} from '../../machines/signals/timing-search/search/rings.ts';
 import type { CycleRange } from '../retime-sumo/timing.ts';
 import {
-  createServiceModel,
-  isUnsignalised,
-  type ServedTiming,
-} from './analysis/capacity-profiles.ts';
-import { groupsOf, runsFree, type Signal, type SignalLink } from './analysis/network.ts';
-import { hasImpossibleVolume } from './analysis/volume-checks.ts';
-import { CYCLE_S_MAX } from './search/cycle-search.ts';
-import { findSwappablePairs } from './search/lead-lag.ts';
-import { fitsCycle, type Partner, type SignalRequirements } from './search/requirements.ts';
-import { followsRings, measureCycleS, readRings } from './search/rings.ts';
-import { computeSplitLimits, type SplitOptions } from './search/split-limits.ts';
-import type { AdjustableSignal } from './search/split-search.ts';
-import { deriveTimingRules } from './search/timing-rules.ts';
+  areCoordinated,
+  type SignalLink,
+  type SynchroSignal,
+  toController,
+  toTiming,
+} from './analysis/network.ts';
+import { findSwappablePairs } from './limits/lead-lag.ts';
+import { computeSplitLimits, type SplitLimit, type SplitOptions } from './limits/split-limits.ts';
+import { deriveLampRules, type LampRules } from './limits/timing-rules.ts';
 
 /** Why a signal keeps its timing. */
-export interface KeptReason {
+export interface SignalKept {
   readonly code:
+    | KeptReason['code']
     | 'no-counts'
     | 'impossible-volume'
     | 'incomplete-lanes'
@@ -37,18 +51,18 @@ export interface KeptReason {
     | 'locked'
     | 'uncoordinated'
     | 'irregular-rings'
-    | 'no-allowed-timing'
-    | 'no-clear-gain'
     | 'worse-in-sumo';
   readonly message: string;
 }
 
-export interface SignalStudy extends AdjustableSignal, SignalRequirements {
+export interface PreparedSignal extends SignalRequirements {
+  readonly signal: SynchroSignal;
+  readonly limits: readonly SplitLimit[];
+  readonly swappable: readonly (readonly PhasePair[])[];
+  readonly rules: LampRules;
   readonly reference: OffsetReference;
   readonly isMaster: boolean;
-  /** True if its delay counts towards the result. */
-  readonly hasUsableCounts: boolean;
-  readonly kept: KeptReason | undefined;
+  readonly kept: SignalKept | undefined;
 }
 
 export interface SearchLimits extends SplitOptions {
@@ -64,30 +78,42 @@ export interface SearchLimits extends SplitOptions {
   readonly isRejected?: boolean | undefined;
 }
 
-export const serveTiming = (signal: Signal, timing: Timing): ServedTiming =>
-  createServiceModel(signal)(timing);
-
-interface Neighbourhood {
-  readonly links: readonly SignalLink[];
-  /** The chosen signals. */
-  readonly ids: readonly string[];
-}
-
-const findPartners = (controller: Controller, { links, ids }: Neighbourhood): Partner[] => {
+const findPartners = (controller: Controller, links: readonly SignalLink[]): Partner[] => {
   const neighbours = links.flatMap(({ from, to }) =>
     from === controller ? to : to === controller ? from : [],
   );
   return [...new Set(neighbours)]
-    .filter(
-      (one) => one !== controller && !runsFree(one) && fitsCycle(one.cycleS, controller.cycleS),
-    )
-    .map(({ id, cycleS }) => ({ id, cycleS, isChosen: ids.includes(id) }));
+    .filter((one) => one !== controller && areCoordinated(one, controller))
+    .map(({ id, cycleS }) => ({ id, cycleS }));
 };
 
+export const toSignalInput = ({
+  signal,
+  limits,
+  rules,
+  reference,
+  kept,
+  ...prepared
+}: PreparedSignal): SignalInput => ({
+  ...signal,
+  ...prepared,
+  mayChange: kept ? 'nothing' : 'everything',
+  floorsS: limits.map(({ floorS }) => floorS),
+  rules: {
+    check: (timing) => rules.check(toController(signal, timing)),
+    checkResult: (timing) => rules.checkLamps(toController(signal, timing)),
+    normalise: (timing) => toTiming(signal, reference.align(toController(signal, timing))),
+  },
+});
+
 export const prepareSignal = (
-  signal: Signal,
-  options: SearchLimits & Neighbourhood & { readonly tables: Tables; readonly warn: Warn },
-): SignalStudy => {
+  signal: SynchroSignal,
+  options: SearchLimits & {
+    readonly links: readonly SignalLink[];
+    readonly tables: Tables;
+    readonly warn: Warn;
+  },
+): PreparedSignal => {
   const { controller } = signal;
   const { tables, warn, cycles } = options;
   const column = {
@@ -98,22 +124,22 @@ export const prepareSignal = (
   };
   const isSet = (record: string) =>
     readCells(tables, column, warn).optional(record, integers(0, 1)) === 1;
-  const rings = readRings(controller.phases);
+  const rings = readRings(toTiming(signal, controller).phases);
   const limits = computeSplitLimits(signal, options);
   const floorsS = limits.map(({ floorS }) => floorS);
   const neededS = measureCycleS(rings, floorsS);
-  const obstacles: [KeptReason['code'], string | false | undefined][] = [
+  const obstacles: [SignalKept['code'], string | false | undefined][] = [
     ['no-counts', signal.missingCounts],
     [
       'impossible-volume',
-      hasImpossibleVolume(signal) && 'a volume exceeds what its lanes can carry',
+      signal.hasImpossibleCounts && 'a volume exceeds what its lanes can carry',
     ],
     ['incomplete-lanes', describeUnservedTraffic(signal)],
     ['analyse-only', options.analyseOnly && 'it was only analysed (--analyse-only)'],
     ['locked', isSet('Lock Timings') && 'its timing is locked (Lock Timings)'],
     [
       'uncoordinated',
-      runsFree(controller) &&
+      runsFree(signal) &&
         'it is actuated without a fixed cycle; set its Control Type to 3 to coordinate it',
     ],
     [
@@ -132,23 +158,22 @@ export const prepareSignal = (
     signal,
     limits,
     cycles,
-    partners: options.breakCoordination ? [] : findPartners(controller, options),
+    partners: options.breakCoordination ? [] : findPartners(controller, options.links),
     swappable: options.leadLag ? findSwappablePairs(controller, rings) : [],
-    rings,
-    floorsS,
-    existing: serveTiming(signal, findRunningTiming(controller, warn)),
-    rules: deriveTimingRules(controller),
+    requiredSplits: limits.flatMap(({ phase, required }) =>
+      required.map((one) => ({ ...one, phase: phase.number })),
+    ),
+    rules: deriveLampRules(controller),
     reference: readOffsetReference(tables, controller, warn),
     isMaster: isSet('Master'),
-    hasUsableCounts: !signal.missingCounts && !hasImpossibleVolume(signal),
     kept: obstacles.flatMap(([code, message]) => (message ? { code, message } : []))[0],
   };
 };
 
 /** The search would give no green to such traffic. A right turn may well have no signal. */
-const describeUnservedTraffic = (signal: Signal): string | undefined => {
+const describeUnservedTraffic = (signal: SynchroSignal): string | undefined => {
   const served = groupsOf(signal)
-    .filter((group) => group.column.isFree || !isUnsignalised(group, signal.controller))
+    .filter((group) => group.column.isFree || !isUnsignalised(group, signal.timing))
     .flatMap(({ streams }) => streams.map(({ column }) => column));
   const unserved = signal.columns.find(
     (column) => column.volumeVph && column.turn !== 'r' && !served.includes(column),
@@ -160,7 +185,7 @@ const describeUnservedTraffic = (signal: Signal): string | undefined => {
 };
 
 /** Synchro allows splits that cut a minimum green. They are analysed as the import lengthens them. */
-const findRunningTiming = (controller: Controller, warn: Warn): Timing => {
+export const findRunningTiming = (controller: Controller, warn: Warn): Timing => {
   const { timeline, lengthened } = enforceMinimumSplits(
     buildTimeline(controller),
     buildSignalGroups(controller),

@@ -1,18 +1,20 @@
 /** The last check before anything is written. It judges the new file as it was parsed again. */
 import type { Controller } from '../../formats/synchro/utdf/controller.ts';
 import { sumSplits } from '../../formats/synchro/utdf/cycle-time.ts';
-import { groupByBarrier, type Phase } from '../../formats/synchro/utdf/phases.ts';
+import type { Phase } from '../../formats/synchro/utdf/phases.ts';
+import { groupByBarrier } from '../../machines/signals/timing-search/model/phases.ts';
+import { listUnmetLimits } from '../../machines/signals/timing-search/search/requirements.ts';
 import { roundToMs } from '../../protocol/arithmetic.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { listUnmetLimits } from './search/requirements.ts';
-import type { SignalStudy } from './signal-study.ts';
+import { toTiming } from './analysis/network.ts';
+import type { PreparedSignal } from './signal-study.ts';
 
 /** Throws `OperatorError` if a timing breaks a rule of the existing one. */
-export const assertSafeTiming = (study: SignalStudy, written: Controller): void => {
+export const assertSafeTiming = (study: PreparedSignal, written: Controller): void => {
   const problem =
     findPhaseProblem(study, written) ??
     study.rules.checkLamps(written) ??
-    listUnmetLimits(study, written)[0]?.message;
+    listUnmetLimits(study, toTiming(study.signal, written))[0]?.message;
   if (problem === undefined) return;
   throw new OperatorError(
     `the new timing of signal ${written.id} is unsafe, so nothing was written: ${problem}`,
@@ -20,7 +22,7 @@ export const assertSafeTiming = (study: SignalStudy, written: Controller): void 
 };
 
 const findPhaseProblem = (
-  { limits, swappable }: SignalStudy,
+  { limits, swappable }: PreparedSignal,
   { phases }: Controller,
 ): string | undefined => {
   const describeSettings = (phase: Phase | undefined, k: number) =>

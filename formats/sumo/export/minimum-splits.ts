@@ -2,10 +2,11 @@
  * States Synchro's `MinSplit` as a minimum green where it exceeds the other times of its phase,
  * because it may then protect something that the file does not describe.
  */
+
+import { changeOf } from '../../../machines/signals/timing-search/model/phases.ts';
 import { roundToMs } from '../../../protocol/arithmetic.ts';
 import { buildSignalGroups, type PhasedGroup } from '../../synchro/import/signal-groups.ts';
 import type { ActuatedController } from '../../synchro/utdf/actuation.ts';
-import { changeOf } from '../../synchro/utdf/phases.ts';
 import type { FittedLight } from '../match/fit-district.ts';
 import { measureGreenS } from '../programs/crossing-minimums.ts';
 import type { SumoProgram } from '../programs/signal-programs.ts';

@@ -2,11 +2,13 @@
  * Derives the relations between signal groups from rings and barriers: conflicts, yielding,
  * opposing traffic and intergreens.
  */
+
+import { changeOf, wrapToCycle } from '../../../machines/signals/timing-search/model/phases.ts';
 import { roundToMs } from '../../../protocol/arithmetic.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
-import { sumSplits, wrapToCycle } from '../utdf/cycle-time.ts';
+import { sumSplits } from '../utdf/cycle-time.ts';
 import { isOncoming, isOpposite } from '../utdf/movements.ts';
-import { canOverlap, changeOf, type Phase } from '../utdf/phases.ts';
+import { canOverlap, type Phase } from '../utdf/phases.ts';
 import { computeEnding } from './cycle-greens.ts';
 import { type PhasedGroup, timingPhasesOf } from './signal-groups.ts';
 import { findRuns, type Timeline } from './timeline.ts';

@@ -1,9 +1,10 @@
 /** Converts a controller's timeline into the green intervals of a fixed-time program. */
+
+import { changeOf, wrapToCycle } from '../../../machines/signals/timing-search/model/phases.ts';
 import { roundToMs } from '../../../protocol/arithmetic.ts';
 import type { CycleGreens, Group } from '../../../protocol/district/district.ts';
 import { DEFAULT_MIN_RED_S } from '../../../protocol/district/signal-rules.ts';
-import { sumSplits, wrapToCycle } from '../utdf/cycle-time.ts';
-import { changeOf } from '../utdf/phases.ts';
+import { sumSplits } from '../utdf/cycle-time.ts';
 import type { PhasedGroup } from './signal-groups.ts';
 import { findRuns, type Run, type Timeline } from './timeline.ts';
 

@@ -2,6 +2,13 @@
  * Converts a controller into an intersection, and each of its timing plans into the intersection's
  * part of a district plan. The safety rules are stated, so that the lamp driver enforces them.
  */
+
+import {
+  changeOf,
+  groupByBarrier,
+  selectPhases,
+  wrapToCycle,
+} from '../../../machines/signals/timing-search/model/phases.ts';
 import { roundToMs } from '../../../protocol/arithmetic.ts';
 import { checkCycleGreens, findLateWalks } from '../../../protocol/district/cycle-greens.ts';
 import {
@@ -25,8 +32,8 @@ import {
 import { addNearSidePairs, withoutOpposedArrows } from '../../import/near-side-rules.ts';
 import { addFlashFields, UNITED_STATES_FLASH } from '../../intersection-design/national-flash.ts';
 import { type Controller, isActuated } from '../utdf/controller.ts';
-import { sumSplits, wrapToCycle } from '../utdf/cycle-time.ts';
-import { changeOf, groupByBarrier, type Phase, selectPhases } from '../utdf/phases.ts';
+import { sumSplits } from '../utdf/cycle-time.ts';
+import type { Phase } from '../utdf/phases.ts';
 import { computeConflicts, computeIntergreens } from './conflicts.ts';
 import { buildCycleGreens } from './cycle-greens.ts';
 import { enforceMinimumSplits } from './minimum-splits.ts';

@@ -3,8 +3,10 @@
  * interval. Synchro allows such splits, but a controller never cuts a minimum green. Crossings are
  * left alone, because the controller holds the green for a crossing that is longer than its split.
  */
+
+import { wrapToCycle } from '../../../machines/signals/timing-search/model/phases.ts';
 import { roundToMs } from '../../../protocol/arithmetic.ts';
-import { sumSplits, wrapToCycle } from '../utdf/cycle-time.ts';
+import { sumSplits } from '../utdf/cycle-time.ts';
 import { computeEnding } from './cycle-greens.ts';
 import type { PhasedGroup } from './signal-groups.ts';
 import { findRuns, type Timeline } from './timeline.ts';

@@ -3,12 +3,13 @@
  * the control mode, recalls, passage times and streets. Says what runs wherever a plan loses its own.
  */
 
+import { selectPhases } from '../../../machines/signals/timing-search/model/phases.ts';
 import { roundToMs } from '../../../protocol/arithmetic.ts';
 import type { Control, Group } from '../../../protocol/district/district.ts';
 import { formatList } from '../../../protocol/list-text.ts';
 import { normaliseName } from '../../csv/column-names.ts';
 import { type Controller, isActuated } from '../utdf/controller.ts';
-import { type Phase, RECALL, selectPhases } from '../utdf/phases.ts';
+import { type Phase, RECALL } from '../utdf/phases.ts';
 import { LENGTHS } from '../utdf/streets.ts';
 import type { Tables } from '../utdf/tables.ts';
 import {

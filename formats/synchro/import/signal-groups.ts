@@ -3,6 +3,7 @@
  * the same indication, one for each crossing, and one for each dummy phase that holds all traffic.
  */
 
+import { changeOf, selectPhases } from '../../../machines/signals/timing-search/model/phases.ts';
 import { roundToMs } from '../../../protocol/arithmetic.ts';
 import { RED_S_MIN } from '../../../protocol/district/cycle-greens.ts';
 import type { NumberedIntersection } from '../../../protocol/district/district.ts';
@@ -12,14 +13,7 @@ import { numberDuplicates } from '../../import/group-names.ts';
 import type { Controller } from '../utdf/controller.ts';
 import { sumSplits } from '../utdf/cycle-time.ts';
 import { defaultExitOf, HEADINGS, isLeftTurn, type Movement } from '../utdf/movements.ts';
-import {
-  areConcurrent,
-  changeOf,
-  mayRingIdle,
-  type Phase,
-  RECALL,
-  selectPhases,
-} from '../utdf/phases.ts';
+import { areConcurrent, mayRingIdle, type Phase, RECALL } from '../utdf/phases.ts';
 import { groupMovements, type MovementSet } from './movement-sets.ts';
 import { buildTimeline, findRuns, type GroupPhases, type Timeline } from './timeline.ts';
 

@@ -3,9 +3,11 @@
  * whenever a phase of any ring ends, so lead-lag phases are paired by time and not by their
  * position in the ring. Each interval becomes a stage.
  */
+
+import { wrapToCycle } from '../../../machines/signals/timing-search/model/phases.ts';
 import { roundToMs } from '../../../protocol/arithmetic.ts';
 import type { Controller } from '../utdf/controller.ts';
-import { sumSplits, wrapToCycle } from '../utdf/cycle-time.ts';
+import { sumSplits } from '../utdf/cycle-time.ts';
 import { areConcurrent, type Phase } from '../utdf/phases.ts';
 
 export interface Interval {

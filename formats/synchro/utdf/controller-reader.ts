@@ -2,6 +2,8 @@
  * Reads the controllers of a UTDF file: their settings and phases, and the movements that each
  * phase serves. One controller may serve several Synchro nodes.
  */
+
+import { changeOf, selectPhases } from '../../../machines/signals/timing-search/model/phases.ts';
 import { roundToMs } from '../../../protocol/arithmetic.ts';
 import { type Cells, integers, readCells, type Warn } from './cells.ts';
 import { CONTROL_TYPES, type Controller, isActuated } from './controller.ts';
@@ -9,13 +11,11 @@ import { deriveStarts } from './derived-starts.ts';
 import { readMovements } from './movements.ts';
 import {
   CYCLE_TIME_S,
-  changeOf,
   hasNoPhaseTimes,
   hasPhaseStarts,
   ROUNDING_S,
   readPhaseCells,
   readPhases,
-  selectPhases,
 } from './phases.ts';
 import type { Tables } from './tables.ts';
 

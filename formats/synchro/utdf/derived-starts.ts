@@ -2,12 +2,17 @@
  * Derives the start of each phase for a file that has only what a timing sheet states: the order of
  * the phases, their splits, and the point to which the offset refers.
  */
+
+import {
+  groupByBarrier,
+  wrapToCycle,
+} from '../../../machines/signals/timing-search/model/phases.ts';
 import { roundToMs } from '../../../protocol/arithmetic.ts';
 import type { Cells } from './cells.ts';
 import type { Controller } from './controller.ts';
-import { sumSplits, wrapToCycle } from './cycle-time.ts';
+import { sumSplits } from './cycle-time.ts';
 import { findReferencePointS } from './offset-reference.ts';
-import { groupByBarrier, type Phase } from './phases.ts';
+import type { Phase } from './phases.ts';
 
 /** Timing sheets state times in tenths of a second. */
 const ROUNDING_S = 0.05;

@@ -1,8 +1,13 @@
 /** The point of a controller's cycle to which its offset refers (`Referenced To` in [Timeplans]). */
+
+import {
+  changeOf,
+  selectPhases,
+  wrapToCycle,
+} from '../../../machines/signals/timing-search/model/phases.ts';
 import { type Cells, integers, readCells, type Warn } from './cells.ts';
 import type { Controller } from './controller.ts';
-import { wrapToCycle } from './cycle-time.ts';
-import { changeOf, type Phase, selectPhases } from './phases.ts';
+import type { Phase } from './phases.ts';
 import type { Tables } from './tables.ts';
 
 const greenOf = (phase: Phase) => phase.splitS - changeOf(phase);

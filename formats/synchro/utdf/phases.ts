@@ -1,8 +1,11 @@
 /** Reads the phases of a controller from the table [Phases], and relates them by ring and barrier. */
 
+import {
+  combinePhases,
+  wrapToCycle,
+} from '../../../machines/signals/timing-search/model/phases.ts';
 import { memoise } from '../../../protocol/memoise.ts';
 import { type Cells, integers, readCells, type Warn } from './cells.ts';
-import { wrapToCycle } from './cycle-time.ts';
 import type { Records } from './records.ts';
 import type { Tables } from './tables.ts';
 
@@ -189,13 +192,6 @@ const readPedestrianTimes = (cells: Cells): Pick<Phase, 'walkS' | 'flashingDontW
   return { walkS, flashingDontWalkS: PEDESTRIAN_CLEARANCE_MIN_S };
 };
 
-/** Returns the change interval of a phase or signal group: its amber and red clearance. */
-export const changeOf = (timing: Pick<Phase, 'amberS' | 'redClearanceS'>): number =>
-  timing.amberS + timing.redClearanceS;
-
-export const selectPhases = (phases: readonly Phase[], numbers: readonly number[]): Phase[] =>
-  phases.filter(({ number }) => numbers.includes(number));
-
 /**
  * True if two phases can run concurrently: they are in different rings on the same side of the
  * barrier.
@@ -215,29 +211,9 @@ export const canOverlap = (
       phases.some((b) => others.includes(b.number) && areConcurrent(a, b)),
   );
 
-/** Groups phases by barrier and then by ring. The phases of each ring are sorted by position. */
-export const groupByBarrier = (phases: readonly Phase[]): Phase[][][] => {
-  const sides = new Map<number, Map<number, Phase[]>>();
-  for (const phase of phases.toSorted((a, b) => a.position - b.position)) {
-    const rings = sides.get(phase.barrier) ?? new Map<number, Phase[]>();
-    rings.getOrInsert(phase.ring, []).push(phase);
-    sides.set(phase.barrier, rings);
-  }
-  return [...sides.values()].map((rings) => [...rings.values()]);
-};
-
 /** True if the ring of a phase runs nothing on its side of the barrier unless it has a call there. */
 export const mayRingIdle = (phases: readonly Phase[], { ring, barrier }: Phase): boolean =>
   phases.every((one) => one.ring !== ring || one.barrier !== barrier || one.isSingleEntry);
-
-/** Returns every combination of one phase from each ring on the same side of the barrier. */
-export const combinePhases = (phases: readonly Phase[]): Phase[][] =>
-  groupByBarrier(phases).flatMap((rings) =>
-    rings.reduce<Phase[][]>(
-      (chosen, ring) => chosen.flatMap((some) => ring.map((phase) => [...some, phase])),
-      [[]],
-    ),
-  );
 
 /** Returns the phases that can run together: those of `combinePhases`, and then those beside an idle ring. */
 export const listRunningPhases = (phases: readonly Phase[]): Phase[][] => {

@@ -3,20 +3,15 @@ import type { JunctionMovement } from '../../../formats/sumo/junction-scenario.t
 import { integers, readCells, type Warn } from '../../../formats/synchro/utdf/cells.ts';
 import type { Controller } from '../../../formats/synchro/utdf/controller.ts';
 import { readControllers } from '../../../formats/synchro/utdf/controller-reader.ts';
-import { wrapToCycle } from '../../../formats/synchro/utdf/cycle-time.ts';
 import { VOLUMES } from '../../../formats/synchro/utdf/lanes.ts';
 import {
   formatMovement,
   LANE_COUNTS,
   type Movement,
 } from '../../../formats/synchro/utdf/movements.ts';
-import {
-  changeOf,
-  type Phase,
-  RECALL,
-  readPhaseCells,
-} from '../../../formats/synchro/utdf/phases.ts';
+import { type Phase, RECALL, readPhaseCells } from '../../../formats/synchro/utdf/phases.ts';
 import { readTables, SynchroError, type Tables } from '../../../formats/synchro/utdf/tables.ts';
+import { changeOf, wrapToCycle } from '../../../machines/signals/timing-search/model/phases.ts';
 import {
   assignChannels,
   type ControllerDatabase,

@@ -1,9 +1,12 @@
 /** Finds the streets that run through several signals, and the through lanes of each direction. */
+
+import { NEIGHBOUR_DISTANCE_MAX_M } from '../../../formats/synchro/import/links.ts';
 import {
   buildSignalGroups,
   type PhasedGroup,
 } from '../../../formats/synchro/import/signal-groups.ts';
 import { normaliseStreet } from '../../../formats/synchro/utdf/signal-selection.ts';
+import type { Route, ThroughStop } from '../../../machines/signals/timing-search/model/network.ts';
 import { assert } from '../../../protocol/assert.ts';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
 import {
@@ -12,25 +15,19 @@ import {
   layOutCorridors,
   type Stop,
 } from '../../../simulation/time-space/corridor.ts';
-import type { LaneGroup } from './lane-groups.ts';
-import type { Approach, Signal } from './network.ts';
+import { areCoordinated, type SynchroSignal } from './network.ts';
 
-/** A stop line that through traffic passes. */
-export interface ThroughStop {
-  readonly signal: Signal;
-  readonly distanceM: number;
-  /** The time from the street's first stop line, at the speed limit. */
-  readonly travelS: number;
+export interface SynchroStop extends ThroughStop {
+  readonly signal: SynchroSignal;
   /** The signal groups that control the through traffic. */
   readonly lamps: readonly PhasedGroup[];
   readonly street: string | undefined;
-  readonly lanes: { readonly approach: Approach; readonly group: LaneGroup } | undefined;
 }
 
 /** One direction of an arterial. */
-export interface Route {
+export interface SynchroRoute extends Route {
   readonly way: CorridorDirection;
-  readonly stops: readonly ThroughStop[];
+  readonly stops: readonly SynchroStop[];
 }
 
 /** A street, or a section of a long one. */
@@ -41,7 +38,7 @@ export interface Arterial {
   /** The id and the cross street of each signal. */
   readonly labels: ReadonlyMap<string, string>;
   readonly corridor: Corridor;
-  readonly routes: readonly Route[];
+  readonly routes: readonly SynchroRoute[];
 }
 
 type Layout = Pick<DistrictFile, 'intersections' | 'links'>;
@@ -52,12 +49,12 @@ const SECTION_SIGNALS_MAX = 8;
 const WHOLE_STREETS = { wholeStreets: true };
 
 /** `layout` is the import of `signals`. */
-export const findArterials = (layout: Layout, signals: readonly Signal[]): Arterial[] => {
+export const findArterials = (layout: Layout, signals: readonly SynchroSignal[]): Arterial[] => {
   const byId = new Map(signals.map((signal) => [signal.controller.id, signal]));
   return findSections(layout).map((corridor) => {
     const routes = corridor.ways.map((way) => ({
       way,
-      stops: way.stops.map((stop) => readStop(stop, byId.get(stop.intersection.id))),
+      stops: way.stops.map((stop, k) => readStop(stop, way.stops[k - 1], byId)),
     }));
     return { ...nameArterial(corridor, routes, byId), corridor, routes };
   });
@@ -77,7 +74,14 @@ const findSections = ({ intersections, links = [] }: Layout): Corridor[] =>
     );
   });
 
-const readStop = ({ groups, distanceM, travelMs }: Stop, signal?: Signal): ThroughStop => {
+const readStop = (
+  { intersection, groups, distanceM, travelMs }: Stop,
+  previous: Stop | undefined,
+  signals: ReadonlyMap<string, SynchroSignal>,
+): SynchroStop => {
+  const [signal, from] = [intersection, previous?.intersection].map(
+    (one) => one && signals.get(one.id),
+  );
   assert(signal !== undefined, 'every intersection of the district was analysed');
   const lamps = buildSignalGroups(signal.controller).filter(({ group }) =>
     groups.includes(group.id),
@@ -89,7 +93,11 @@ const readStop = ({ groups, distanceM, travelMs }: Stop, signal?: Signal): Throu
   const group = approach?.groups.find(({ column }) => column.turn === 's');
   return {
     signal,
-    distanceM,
+    isCoordinated:
+      from !== undefined &&
+      Math.abs(distanceM - (previous?.distanceM ?? 0)) <= NEIGHBOUR_DISTANCE_MAX_M &&
+      areCoordinated(from.controller, signal.controller),
+    phases: lamps.flatMap(({ protectedBy, permittedBy }) => [...protectedBy, ...permittedBy]),
     travelS: travelMs / 1000,
     lamps,
     street: approach?.street,
@@ -99,8 +107,8 @@ const readStop = ({ groups, distanceM, travelMs }: Stop, signal?: Signal): Throu
 
 const nameArterial = (
   { stops }: Corridor,
-  routes: readonly Route[],
-  signals: ReadonlyMap<string, Signal>,
+  routes: readonly SynchroRoute[],
+  signals: ReadonlyMap<string, SynchroSignal>,
 ) => {
   const spellings = routes.flatMap((route) => route.stops.flatMap(({ street }) => street || []));
   const own = new Map(spellings.map((name) => [normaliseStreet(name), name]));

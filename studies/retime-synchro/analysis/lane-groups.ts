@@ -7,8 +7,15 @@
 import type { Controller } from '../../../formats/synchro/utdf/controller.ts';
 import type { LaneColumn } from '../../../formats/synchro/utdf/lane-column.ts';
 import { STANDARD_LANE_WIDTH_M } from '../../../formats/synchro/utdf/lanes.ts';
-import { ALL_HEADINGS } from '../../../formats/synchro/utdf/movements.ts';
-import { changeOf, selectPhases } from '../../../formats/synchro/utdf/phases.ts';
+import {
+  ALL_HEADINGS,
+  defaultExitOf,
+  HEADINGS,
+  type Heading,
+} from '../../../formats/synchro/utdf/movements.ts';
+import { sumFlows } from '../../../machines/signals/timing-search/model/network.ts';
+import { changeOf, selectPhases } from '../../../machines/signals/timing-search/model/phases.ts';
+import type { LaneGroup } from '../../../machines/signals/timing-search/model/search-input.ts';
 import { sumOf } from '../../../protocol/arithmetic.ts';
 
 /** The traffic of one movement in one lane group. */
@@ -19,19 +26,13 @@ export interface Stream {
   readonly flowVph: number;
 }
 
-export interface LaneGroup {
+export interface SynchroGroup extends LaneGroup {
   /** The column that has the lanes. */
   readonly column: LaneColumn;
   readonly streams: readonly Stream[];
-  readonly flowVph: number;
-  /** The saturation flow of a protected green. */
-  readonly saturationVph: number;
-  /** The number of lanes, reduced for their unequal use. */
-  readonly effectiveLanes: number;
-  /** The part of a permitted green that pedestrians leave to a turn. */
-  readonly pedestrianFactor: number;
 }
 
+const TURNS = { l: 'left', t: 'left', s: 'through', r: 'right' } as const;
 /** Lane utilisation factors for one lane, two lanes and so on. */
 const UTILISATION = {
   s: [1, 0.95, 0.91, 0.86, 0.81, 0.76],
@@ -45,12 +46,14 @@ const SHARED_LANE_SHARE = { min: 0.1, max: 0.5 };
 const WIDTH_SCALE_M = 9.144;
 const BUS_BLOCKAGE_S = 14.4;
 
-export const isLeft = ({ turn }: LaneColumn): boolean => turn === 'l' || turn === 't';
-export const isRight = ({ turn }: LaneColumn): boolean => turn === 'r';
-export const sumFlows = (streams: readonly { readonly flowVph: number }[]): number =>
-  streams.reduce((sum, { flowVph }) => sum + flowVph, 0);
+const isLeft = ({ turn }: LaneColumn): boolean => turn === 'l' || turn === 't';
+const isRight = ({ turn }: LaneColumn): boolean => turn === 'r';
 export const sumVolumes = (streams: readonly { readonly volumeVph: number }[]): number =>
   sumOf(streams.map(({ volumeVph }) => volumeVph));
+
+/** True if a lane group has more traffic than a permanent green would serve. */
+export const isImpossible = ({ streams, saturationVph }: SynchroGroup): boolean =>
+  sumVolumes(streams) > saturationVph;
 
 export const wholeVolumeOf = ({ volumeVph }: LaneColumn): number => Math.round(volumeVph || 0);
 
@@ -61,7 +64,8 @@ const flowOf = ({ volumeVph = 0, peakHourFactor }: LaneColumn) =>
 export const buildLaneGroups = (
   columns: readonly LaneColumn[],
   controller: Controller,
-): LaneGroup[] =>
+  isFast: (heading: Heading) => boolean = () => false,
+): SynchroGroup[] =>
   ALL_HEADINGS.flatMap((heading) => {
     const approach = columns.filter((column) => column.heading === heading);
     const hosts = approach.filter(({ lanes }) => lanes > 0);
@@ -73,7 +77,7 @@ export const buildLaneGroups = (
       );
     };
     const streams = assignStreams(approach, hosts, findGuests);
-    return hosts.map((column): LaneGroup => {
+    return hosts.map((column): SynchroGroup => {
       const partners = hosts.filter(
         (other) =>
           findGuests(other).includes(column) ||
@@ -86,9 +90,18 @@ export const buildLaneGroups = (
       const findOccupancy = (turn: LaneColumn) =>
         computePedestrianOccupancy(turn, column, controller);
       return {
+        id: identify(column),
+        turn: TURNS[column.turn],
         column,
         streams: own,
         flowVph: sumFlows(own),
+        fastVph: isFast(heading) ? sumFlows(own.filter((one) => one.column.turn === 's')) : 0,
+        lanes: column.lanes,
+        ...readPhases(column, own),
+        ...findConflicts(column, own, columns),
+        lostTimeAdjustS: column.lostTimeAdjustS,
+        storageM: column.storageM,
+        storageLanes: column.storageLanes,
         effectiveLanes,
         saturationVph:
           column.statedSaturationVph ||
@@ -97,6 +110,50 @@ export const buildLaneGroups = (
       };
     });
   });
+
+const identify = ({ node, key }: LaneColumn): string => `${node} ${key}`;
+
+/** Lanes that only turns use may have their phases in the columns of those turns. */
+const readPhases = (
+  { isFree, protectedBy, permittedBy }: LaneColumn,
+  streams: readonly Stream[],
+) => {
+  if (isFree) return { protectedBy: [], permittedBy: [] };
+  if (protectedBy.length + permittedBy.length > 0) return { protectedBy, permittedBy };
+  return {
+    protectedBy,
+    permittedBy: streams.flatMap(({ column }) => [...column.protectedBy, ...column.permittedBy]),
+  };
+};
+
+const findConflicts = (
+  host: LaneColumn,
+  streams: readonly Stream[],
+  columns: readonly LaneColumn[],
+): Pick<LaneGroup, 'leftTurn' | 'turnOnRed'> => {
+  const listOthers = (isFoe: (column: LaneColumn) => boolean) =>
+    columns.filter((one) => one.heading !== host.heading && isFoe(one)).map(identify);
+  const lefts = streams.filter(({ column, flowVph }) => flowVph > 0 && isLeft(column));
+  const rights = streams.filter(({ column }) => isRight(column) && column.allowsTurnOnRed);
+  const left = isLeft(host) ? host : lefts[0]?.column;
+  const isPermitted = left && (left.permittedBy.length > 0 || left.protectedBy.length === 0);
+  const isOncoming = (one: LaneColumn) =>
+    one.turn === 's' && (one.to === host.from || defaultExitOf(one) === HEADINGS[host.heading]);
+  return {
+    leftTurn:
+      isPermitted && !host.isFree
+        ? {
+            share: sumFlows(lefts) / (sumFlows(streams) || 1),
+            protectedBy: left.protectedBy,
+            opposing: listOthers(isOncoming),
+          }
+        : undefined,
+    turnOnRed: {
+      flowVph: sumFlows(rights),
+      merging: listOthers(({ to }) => to === rights[0]?.column.to),
+    },
+  };
+};
 
 const assignStreams = (
   approach: readonly LaneColumn[],

@@ -1,50 +1,48 @@
 /** The signals of a capacity analysis: their approaches, and the streets that carry platoons. */
 
 import { NEIGHBOUR_DISTANCE_MAX_M, traceUpstream } from '../../../formats/synchro/import/links.ts';
-import { type Calls, readCalls } from '../../../formats/synchro/utdf/calls.ts';
+import { readCalls } from '../../../formats/synchro/utdf/calls.ts';
 import type { Warn } from '../../../formats/synchro/utdf/cells.ts';
 import type { Controller } from '../../../formats/synchro/utdf/controller.ts';
 import type { LaneColumn } from '../../../formats/synchro/utdf/lane-column.ts';
 import { readLaneColumns } from '../../../formats/synchro/utdf/lanes.ts';
 import { ALL_HEADINGS, type Heading } from '../../../formats/synchro/utdf/movements.ts';
-import { selectPhases } from '../../../formats/synchro/utdf/phases.ts';
 import type { Streets } from '../../../formats/synchro/utdf/streets.ts';
-import { buildLaneGroups, type LaneGroup, sumFlows } from './lane-groups.ts';
+import {
+  type Approach,
+  connectSignals,
+  groupsOf,
+  type Signal,
+  sumFlows,
+} from '../../../machines/signals/timing-search/model/network.ts';
+import { selectPhases } from '../../../machines/signals/timing-search/model/phases.ts';
+import type {
+  LinkInput,
+  Phase,
+  Timing,
+} from '../../../machines/signals/timing-search/model/search-input.ts';
+import { fitsCycle } from '../../../machines/signals/timing-search/search/requirements.ts';
+import { DILEMMA_ZONE } from '../../../protocol/district/signal-rules.ts';
+import { buildLaneGroups, isImpossible, type SynchroGroup } from './lane-groups.ts';
 
 /** A controller with its traffic. */
-export interface Signal {
+export interface SynchroSignal extends Signal {
   readonly controller: Controller;
-  readonly calls: Calls;
   /** The names of its streets. */
   readonly name: string;
   readonly columns: readonly LaneColumn[];
-  readonly approaches: Approach[];
+  readonly approaches: readonly SynchroApproach[];
   /** Describes the counts that are missing, if any are. */
   readonly missingCounts: string | undefined;
 }
 
-export interface Approach {
-  readonly signal: Signal;
+export interface SynchroApproach extends Approach {
+  readonly signal: SynchroSignal;
   readonly node: string;
   readonly heading: Heading;
   readonly street: string;
-  groups: readonly LaneGroup[];
-  /** The street from the previous signal, if that signal is in the network. */
-  feeder?: Feeder;
-  /** The approaches that its traffic reaches next. */
-  readonly downstream: Approach[];
-}
-
-export interface Feeder {
-  readonly signal: Signal;
-  readonly lengthM: number;
-  readonly travelS: number;
-  /** The flows that enter the street from the lane groups of the previous signal. */
-  readonly sources: readonly {
-    readonly approach: Approach;
-    readonly group: LaneGroup;
-    readonly flowVph: number;
-  }[];
+  groups: readonly SynchroGroup[];
+  link?: LinkInput | undefined;
 }
 
 /** A street between two signalised nodes of the file. */
@@ -56,17 +54,36 @@ export interface SignalLink {
   readonly route: NonNullable<ReturnType<typeof traceUpstream>>;
 }
 
-/** Traffic is carried through at most this many consecutive signals without counts. */
-const UNCOUNTED_RUN_MAX = 3;
-
-export const groupsOf = ({ approaches }: Signal): LaneGroup[] =>
-  approaches.flatMap(({ groups }) => groups);
+const CONTROLS = { fixed: 'fixed', actuated: 'free', coordinated: 'coordinated' } as const;
+/** The recall for each value of the UTDF record `Recall`. */
+export const RECALLS = [undefined, 'minimum', 'pedestrian', 'maximum', 'rest-in-walk'] as const;
 
 /** True if a controller keeps no common time with its neighbours. */
-export const runsFree = ({ control }: Controller): boolean => control === 'actuated';
+export const isUncoordinated = ({ control }: Controller): boolean => control === 'actuated';
 
-export const isActuated = ({ control }: Controller): boolean =>
-  control === 'actuated' || control === 'coordinated';
+export const areCoordinated = (a: Controller, b: Controller): boolean =>
+  !isUncoordinated(a) && !isUncoordinated(b) && fitsCycle(a.cycleS, b.cycleS);
+
+/** Gives `phases` the times and the order that they have in `timing`. */
+const applyTiming = <P extends PhaseTimes>(phases: readonly P[], timing: AnyTiming) => ({
+  cycleS: timing.cycleS,
+  offsetS: timing.offsetS,
+  phases: phases.map((phase, k) => {
+    const { position, startS, splitS } = timing.phases[k] ?? phase;
+    return { ...phase, position, startS, splitS };
+  }),
+});
+
+type PhaseTimes = Pick<Phase, 'position' | 'startS' | 'splitS'>;
+type AnyTiming = Omit<Timing, 'phases'> & { readonly phases: readonly PhaseTimes[] };
+
+export const toController = ({ controller }: SynchroSignal, timing: Timing): Controller => ({
+  ...controller,
+  ...applyTiming(controller.phases, timing),
+});
+
+export const toTiming = ({ timing }: Signal, controller: AnyTiming): Timing =>
+  applyTiming(timing.phases, controller);
 
 export const findSignalLinks = (
   streets: Streets,
@@ -86,53 +103,72 @@ export const findSignalLinks = (
   );
 };
 
+interface Source {
+  readonly streets: Streets;
+  readonly links: readonly SignalLink[];
+  readonly warn: Warn;
+  /** Returns the timing that a controller runs today. By default, that is the one of the file. */
+  readonly readTiming?: (controller: Controller) => AnyTiming;
+}
+
 export const buildNetwork = (
   controllers: readonly Controller[],
-  { streets, links, warn }: { streets: Streets; links: readonly SignalLink[]; warn: Warn },
-): Signal[] => {
-  const signals = new Map(controllers.map((one) => [one, buildSignal(one, streets, warn)]));
-  const approaches = [...signals.values()].flatMap((signal) => signal.approaches);
-  const connect = () => {
-    for (const link of links) setFeeder(signals, link);
-  };
-  connect();
-  for (let round = 0; round < UNCOUNTED_RUN_MAX; round += 1) {
-    approaches.forEach(assumeThroughTraffic);
-    connect();
-  }
-  for (const approach of approaches) {
-    for (const source of new Set(approach.feeder?.sources.map((one) => one.approach)))
-      source.downstream.push(approach);
-  }
+  source: Source,
+): SynchroSignal[] => {
+  const signals = new Map(controllers.map((one) => [one.id, buildSignal(one, source)]));
+  for (const link of source.links) setLink(signals, link);
+  connectSignals([...signals.values()]);
   return [...signals.values()];
 };
 
-const buildSignal = (controller: Controller, streets: Streets, warn: Warn): Signal => {
-  const { nodes } = controller;
+const buildSignal = (
+  controller: Controller,
+  { streets, warn, readTiming = (one) => one }: Source,
+): SynchroSignal => {
+  const { id, nodes, control = 'fixed', referencePhases } = controller;
   const byNode = new Map(
     nodes.map((node) => [
       node,
       readLaneColumns(streets.tables, node, warn).map((one) => inheritPhases(one, controller)),
     ]),
   );
-  const signal: Signal = {
+  const groups = [...byNode].flatMap(([node, columns]) =>
+    buildLaneGroups(
+      columns,
+      controller,
+      (heading) => (streets.readSpeedMps({ node, heading }) ?? 0) >= DILEMMA_ZONE.fromMps,
+    ),
+  );
+  const calls = readCalls(streets.tables, controller, warn);
+  const phases = controller.phases.map(({ isSingleEntry, hasPushButton, ...phase }) => ({
+    ...phase,
+    recall: RECALLS[phase.recall],
+    hasDualEntry: calls.dualEntry.includes(phase.number),
+    pedestriansPerHour: calls.pedestriansPerHour.get(phase.number) ?? 0,
+  }));
+  const missingCounts = describeMissingCounts(controller, byNode);
+  const approaches: SynchroApproach[] = [];
+  const signal: SynchroSignal = {
+    id,
+    control: CONTROLS[control],
+    timing: applyTiming(phases, readTiming(controller)),
+    referencePhases,
+    isSemiActuated: calls.isSemiActuated,
+    hasCounts: !missingCounts,
+    hasImpossibleCounts: !missingCounts && groups.some(isImpossible),
+    approaches,
     controller,
-    calls: readCalls(streets.tables, controller, warn),
     name: streets.readName(nodes),
     columns: [...byNode.values()].flat(),
-    approaches: [],
-    missingCounts: describeMissingCounts(controller, byNode),
+    missingCounts,
   };
-  for (const [node, columns] of byNode) {
-    const all = buildLaneGroups(columns, controller);
+  for (const node of nodes) {
     for (const heading of ALL_HEADINGS) {
-      const groups = all.filter(({ column }) => column.heading === heading);
-      const street = (streets.tables.links.get(node)?.get('name')?.get(heading) ?? '').replace(
-        /\p{Cc}/gu,
-        ' ',
-      );
-      if (groups.length > 0)
-        signal.approaches.push({ signal, node, heading, street, groups, downstream: [] });
+      const own = groups.filter(({ column }) => column.node === node && column.heading === heading);
+      const name = streets.tables.links.get(node)?.get('name')?.get(heading) ?? '';
+      const street = name.replace(/\p{Cc}/gu, ' ');
+      if (own.length > 0)
+        approaches.push({ signal, node, heading, street, groups: own, downstream: [] });
     }
   }
   return signal;
@@ -167,45 +203,24 @@ const describeMissingCounts = (
   return undefined;
 };
 
-const setFeeder = (
-  signals: ReadonlyMap<Controller, Signal>,
+const setLink = (
+  signals: ReadonlyMap<string, SynchroSignal>,
   { from, to, node, heading, route }: SignalLink,
 ): void => {
-  const signal = signals.get(from);
+  const signal = signals.get(from.id);
   const target = signals
-    .get(to)
+    .get(to.id)
     ?.approaches.find((one) => one.node === node && one.heading === heading);
   if (!signal || !target) return;
-  const sources = signal.approaches
-    .filter((approach) => approach.node === route.from)
-    .flatMap((approach) =>
-      approach.groups.map((group) => ({
-        approach,
-        group,
-        flowVph: sumFlows(group.streams.filter(({ column }) => column.to === route.next)),
-      })),
-    )
-    .filter(({ flowVph }) => flowVph > 0);
-  if (sources.length > 0)
-    target.feeder = {
-      signal,
-      sources,
-      lengthM: route.lengthM,
-      travelS: route.lengthM / route.speedMps,
-    };
-};
-
-/**
- * A signal without counts still stops its neighbours' platoons. They are assumed to go straight on,
- * so that the search keeps them in step with it. These flows are never reported.
- */
-const assumeThroughTraffic = (approach: Approach): void => {
-  const { signal, feeder, groups } = approach;
-  if (!signal.missingCounts || !feeder || sumFlows(groups) > 0) return;
-  const flowVph = sumFlows(feeder.sources);
-  approach.groups = groups.map((group) =>
-    group.column.turn === 's'
-      ? { ...group, flowVph, streams: [{ column: group.column, volumeVph: 0, flowVph }] }
-      : group,
-  );
+  const sources = groupsOf(signal)
+    .filter(({ column }) => column.node === route.from)
+    .map(({ id, column, streams, flowVph }) => ({
+      group: id,
+      share:
+        flowVph > 0
+          ? sumFlows(streams.filter((one) => one.column.to === route.next)) / flowVph
+          : Number(column.to === route.next),
+    }));
+  const { lengthM, speedMps } = route;
+  target.link = { from: from.id, lengthM, travelS: lengthM / speedMps, sources };
 };

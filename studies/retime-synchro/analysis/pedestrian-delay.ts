@@ -1,7 +1,7 @@
 /** The mean wait at a crossing, after the Highway Capacity Manual 2000, equation 18-5. */
 
-import type { Timing } from '../../../formats/synchro/utdf/controller.ts';
-import { changeOf, RECALL } from '../../../formats/synchro/utdf/phases.ts';
+import { changeOf } from '../../../machines/signals/timing-search/model/phases.ts';
+import type { Timing } from '../../../machines/signals/timing-search/model/search-input.ts';
 
 /** People still start to cross in the first seconds of the pedestrian clearance. */
 const LATE_START_S = 4;
@@ -12,6 +12,6 @@ export const listPedestrianDelaysS = ({ cycleS, phases }: Timing): number[] =>
     .filter(({ walkS }) => walkS > 0)
     .map((phase) => {
       const restS = phase.splitS - changeOf(phase) - phase.flashingDontWalkS;
-      const walkS = Math.max(phase.walkS, phase.recall === RECALL.restInWalk ? restS : 0);
+      const walkS = Math.max(phase.walkS, phase.recall === 'rest-in-walk' ? restS : 0);
       return Math.max(0, cycleS - walkS - LATE_START_S) ** 2 / (2 * cycleS);
     });

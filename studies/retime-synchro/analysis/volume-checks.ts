@@ -1,7 +1,9 @@
 /** Finds volumes that are probably mistakes. A count measures throughput, so it has physical limits. */
-import { type LaneGroup, sumFlows, sumVolumes } from './lane-groups.ts';
-import { type Approach, groupsOf, type Signal } from './network.ts';
-import type { GroupPerformance } from './performance.ts';
+
+import { sumFlows } from '../../../machines/signals/timing-search/model/network.ts';
+import type { GroupPerformance } from '../../../machines/signals/timing-search/model/performance.ts';
+import { isImpossible, type SynchroGroup } from './lane-groups.ts';
+import type { SynchroApproach, SynchroSignal } from './network.ts';
 
 /** The phrases by which a report groups these warnings. */
 export const NO_VOLUME =
@@ -13,8 +15,13 @@ const IMBALANCE_MAX = { factor: 2, vph: 300 };
 
 /** Names an approach or one of its lane groups, such as `NBL Rural Road`. */
 export const nameLanes = (
-  { signal, node, heading, street }: Pick<Approach, 'signal' | 'node' | 'heading' | 'street'>,
-  group?: LaneGroup,
+  {
+    signal,
+    node,
+    heading,
+    street,
+  }: Pick<SynchroApproach, 'signal' | 'node' | 'heading' | 'street'>,
+  group?: SynchroGroup,
 ): string =>
   [
     (group?.column.key ?? heading).toUpperCase(),
@@ -24,13 +31,11 @@ export const nameLanes = (
     .filter(Boolean)
     .join(' ');
 
-const isImpossible = (group: LaneGroup) => sumVolumes(group.streams) > group.saturationVph;
-
-/** True if a lane group has more traffic than a permanent green would serve. */
-export const hasImpossibleVolume = (signal: Signal): boolean => groupsOf(signal).some(isImpossible);
-
 /** Returns the lane groups whose zero is more likely a missing count than an empty street. */
-export const findUncountedGroups = ({ groups, feeder }: Approach): readonly LaneGroup[] => {
+export const findUncountedGroups = ({
+  groups,
+  feeder,
+}: SynchroApproach): readonly SynchroGroup[] => {
   if (sumFlows(groups) === 0) return groups;
   const isFed = sumFlows(feeder?.sources ?? []) > sumFlows(groups) + IMBALANCE_MAX.vph;
   return groups.filter(
@@ -50,7 +55,7 @@ const implausible = (text: string): VolumeWarning => ({
 
 /** `existing` is the signal's performance under the timing with which it was counted. */
 export const checkVolumes = (
-  signal: Signal,
+  signal: SynchroSignal,
   existing: readonly GroupPerformance[],
 ): VolumeWarning[] => [
   ...signal.approaches.flatMap((approach) =>
@@ -69,20 +74,20 @@ export const checkVolumes = (
   ...signal.approaches.flatMap(checkApproach),
 ];
 
-const checkApproach = (approach: Approach): VolumeWarning[] => {
+const checkApproach = (approach: SynchroApproach): VolumeWarning[] => {
   const { feeder, groups } = approach;
   const uncounted = findUncountedGroups(approach);
   if (uncounted.length > 0) {
     const name = nameLanes(approach, uncounted.length < groups.length ? uncounted[0] : undefined);
     return [{ code: 'no-volume', message: `${name}${NO_VOLUME}` }];
   }
-  if (!feeder || feeder.signal.missingCounts) return [];
+  if (!feeder?.signal.hasCounts) return [];
   const [leavingVph, arrivingVph] = [sumFlows(feeder.sources), sumFlows(groups)];
   const [low, high] = [Math.min(leavingVph, arrivingVph), Math.max(leavingVph, arrivingVph)];
   if (high <= IMBALANCE_MAX.factor * low || high - low <= IMBALANCE_MAX.vph) return [];
   return [
     implausible(
-      `${arrivingVph} veh/h arrive on ${nameLanes(approach)}, but ${leavingVph} leave signal ${feeder.signal.controller.id} towards it`,
+      `${arrivingVph} veh/h arrive on ${nameLanes(approach)}, but ${leavingVph} leave signal ${feeder.signal.id} towards it`,
     ),
   ];
 };

@@ -8,11 +8,12 @@ import type { SynchroInput } from '../../../formats/synchro/synchro-input.ts';
 import { readControllerNodes } from '../../../formats/synchro/utdf/controller-reader.ts';
 import type { LaneColumn } from '../../../formats/synchro/utdf/lane-column.ts';
 import { readLaneColumns } from '../../../formats/synchro/utdf/lanes.ts';
+import { isUnsignalised } from '../../../machines/signals/timing-search/model/capacity-profiles.ts';
+import { groupsOf } from '../../../machines/signals/timing-search/model/network.ts';
 import { sumOf } from '../../../protocol/arithmetic.ts';
 import { assert } from '../../../protocol/assert.ts';
-import { isUnsignalised } from './capacity-profiles.ts';
-import { type LaneGroup, sumVolumes, wholeVolumeOf } from './lane-groups.ts';
-import { groupsOf, type Signal } from './network.ts';
+import { type SynchroGroup, sumVolumes, wholeVolumeOf } from './lane-groups.ts';
+import type { SynchroSignal } from './network.ts';
 
 export type LeftOutReason =
   'free' | 'no-phase' | 'no-lane' | 'no-movement' | 'no-counts' | 'skipped';
@@ -41,7 +42,7 @@ type Omission = Pick<LeftOutVolume, 'volumeVph' | 'reason'> & {
 /** `analysed` has the lane groups that the results show for each signal. */
 export const balanceVolumes = (
   { tables, ids, unmatchedCounts = [] }: SynchroInput,
-  analysed: ReadonlyMap<Signal, readonly LaneGroup[]>,
+  analysed: ReadonlyMap<SynchroSignal, readonly SynchroGroup[]>,
 ): VolumeLedger => {
   const signals = new Map([...analysed.keys()].map((signal) => [signal.controller.id, signal]));
   // A placeholder is skipped whatever its cells hold.
@@ -83,13 +84,13 @@ export const balanceVolumes = (
 const omitAll = (columns: readonly LaneColumn[], reason: LeftOutReason): Omission[] =>
   columns.map((column) => ({ column, volumeVph: wholeVolumeOf(column), reason }));
 
-const listOmissions = (signal: Signal): Omission[] => {
-  const { columns, approaches, controller, missingCounts } = signal;
+const listOmissions = (signal: SynchroSignal): Omission[] => {
+  const { columns, approaches, timing, missingCounts } = signal;
   if (missingCounts) return omitAll(columns, 'no-counts');
   const laneless = columns.filter(
     ({ node, heading }) => !approaches.some((one) => one.node === node && one.heading === heading),
   );
-  const unsignalised = groupsOf(signal).filter((group) => isUnsignalised(group, controller));
+  const unsignalised = groupsOf(signal).filter((group) => isUnsignalised(group, timing));
   return [
     ...omitAll(laneless, 'no-lane'),
     ...unsignalised.flatMap(({ column: host, streams }) =>

@@ -1,7 +1,8 @@
 /** Renders the capacity analysis of one signal, with what a reviewer needs to check it. */
 import { TURNS } from '../../../formats/synchro/utdf/movements.ts';
+import { sumFlows } from '../../../machines/signals/timing-search/model/network.ts';
 import { type Content, html, type Markup, row, table } from '../../report/html.ts';
-import { sumFlows, sumVolumes } from '../analysis/lane-groups.ts';
+import { sumVolumes } from '../analysis/lane-groups.ts';
 import type { BeforeAndAfter } from '../retime-utdf.ts';
 import { describeMovements } from './analysis-sheet.ts';
 import { formatPair } from './street-table.ts';

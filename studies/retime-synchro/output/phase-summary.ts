@@ -1,18 +1,16 @@
 /** The settings of each phase of a retimed signal, and what an engineer must check about them. */
-import type { Controller } from '../../../formats/synchro/utdf/controller.ts';
-import { wrapToCycle } from '../../../formats/synchro/utdf/cycle-time.ts';
+import { type Controller, isActuated } from '../../../formats/synchro/utdf/controller.ts';
 import { formatMovement, isLeftTurn, isOncoming } from '../../../formats/synchro/utdf/movements.ts';
-import { changeOf, type Phase } from '../../../formats/synchro/utdf/phases.ts';
+import type { Phase } from '../../../formats/synchro/utdf/phases.ts';
+import { changeOf, wrapToCycle } from '../../../machines/signals/timing-search/model/phases.ts';
 import { roundToMs } from '../../../protocol/arithmetic.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
-import { isActuated, runsFree } from '../analysis/network.ts';
+import { isUncoordinated, RECALLS } from '../analysis/network.ts';
+import type { SplitLimit } from '../limits/split-limits.ts';
 import type { SignalResult } from '../retime-utdf.ts';
-import type { SplitLimit } from '../search/split-limits.ts';
 
 export type PhaseSummary = ReturnType<typeof summarisePhases>[number];
 
-/** The names of the values of the UTDF record `Recall`. */
-const RECALLS = ['none', 'minimum', 'pedestrian', 'maximum', 'rest-in-walk'] as const;
 /** The lower limit that the MUTCD recommends. */
 const YELLOW_MIN_S = 3;
 
@@ -41,9 +39,9 @@ export const summarisePhases = ({ signal, limits, timing, running }: SignalResul
       pedestrianClearanceS: dontWalkS,
       ...describeGreen(timing.after, timed),
       ...(isActuated(timing.after) && {
-        recall: RECALLS[phase.recall],
+        recall: RECALLS[phase.recall] ?? ('none' as const),
         passageS: phase.gapS,
-        hasDualEntry: signal.calls.dualEntry.includes(phase.number),
+        hasDualEntry: signal.timing.phases[k]?.hasDualEntry === true,
       }),
     };
   });
@@ -62,7 +60,7 @@ const describeGreen = (controller: Controller, phase: Phase) => {
     maxGreenS,
     /** The start of the green in the local cycle, if all phases run for their splits. */
     startS: phase.startS,
-    forceOff: runsFree(controller)
+    forceOff: isUncoordinated(controller)
       ? undefined
       : {
           localS: wrapToCycle(endS, cycleS),

@@ -4,16 +4,20 @@ import { buildCycleGreens } from '../../../formats/synchro/import/cycle-greens.t
 import { buildTimeline } from '../../../formats/synchro/import/timeline.ts';
 import { readUnits } from '../../../formats/synchro/utdf/streets.ts';
 import { repeatProfile } from '../../../machines/signals/coordination/flow-profile.ts';
+import { runsFree } from '../../../machines/signals/timing-search/model/network.ts';
+import {
+  computeArrivals,
+  type Traffic,
+  timingOf,
+} from '../../../machines/signals/timing-search/model/platoons.ts';
+import { assessThroughTraffic } from '../../../machines/signals/timing-search/model/through-traffic.ts';
 import { mod } from '../../../protocol/arithmetic.ts';
-import { assert } from '../../../protocol/assert.ts';
 import { computeBands } from '../../../simulation/time-space/green-band.ts';
 import { buildShownStrip, type TimeRange } from '../../../simulation/traffic/lamp-strip.ts';
 import type { DirectionData, TimeSpaceDiagram } from '../../diagrams/time-space-diagram.ts';
 import { listLampChanges } from '../../retime-sumo/timing-check.ts';
-import type { Route, ThroughStop } from '../analysis/arterials.ts';
-import { runsFree } from '../analysis/network.ts';
-import { computeArrivals, type Traffic } from '../analysis/platoons.ts';
-import { assessThroughTraffic } from '../analysis/through-traffic.ts';
+import type { SynchroRoute, SynchroStop } from '../analysis/arterials.ts';
+import { toController } from '../analysis/network.ts';
 import type { BeforeAndAfter, UtdfRetiming } from '../retime-utdf.ts';
 
 export interface StreetDiagrams extends BeforeAndAfter<TimeSpaceDiagram> {
@@ -41,13 +45,10 @@ export const buildStreetDiagrams = ({
     return { title, before: draw(traffic.before), after: draw(traffic.after) };
   });
 
-const timingOf = ({ signal }: ThroughStop, { timings }: Traffic) => {
-  const timing = timings.get(signal);
-  assert(timing !== undefined, 'every signal of a street has a timing');
-  return timing;
-};
-
-const describeDirection = ({ way, stops: lines }: Route, traffic: Traffic): DirectionData => {
+const describeDirection = (
+  { way, stops: lines }: SynchroRoute,
+  traffic: Traffic,
+): DirectionData => {
   const travelMs = Math.min(TRAVEL_MAX_MS, way.stops.at(-1)?.travelMs ?? 0);
   const wide = { fromMs: SPAN.fromMs - travelMs, toMs: SPAN.toMs + travelMs };
   const stops = lines.map((stop) => {
@@ -64,12 +65,11 @@ const describeDirection = ({ way, stops: lines }: Route, traffic: Traffic): Dire
   return { way, stops, lines: [], bands: hasBand ? computeBands(stops) : [] };
 };
 
-const buildStrip = (stop: ThroughStop, traffic: Traffic, span: TimeRange) => {
+const buildStrip = (stop: SynchroStop, traffic: Traffic, span: TimeRange) => {
   const { lamps } = stop;
-  const { controller } = stop.signal;
-  const timing = timingOf(stop, traffic);
-  if (runsFree(controller)) return [];
-  const timetable = buildCycleGreens(buildTimeline({ ...controller, ...timing }), lamps);
+  const timing = timingOf(stop.signal, traffic);
+  if (runsFree(stop.signal)) return [];
+  const timetable = buildCycleGreens(buildTimeline(toController(stop.signal, timing)), lamps);
   const cycleMs = 1000 * timing.cycleS;
   const originMs = span.fromMs - cycleMs - mod(span.fromMs - 1000 * timing.offsetS, cycleMs);
   const changes = listLampChanges(
@@ -84,9 +84,9 @@ const buildStrip = (stop: ThroughStop, traffic: Traffic, span: TimeRange) => {
   );
 };
 
-const describeArrivalsOnGreen = (stop: ThroughStop, traffic: Traffic): string => {
+const describeArrivalsOnGreen = (stop: SynchroStop, traffic: Traffic): string => {
   const { signal, lanes } = stop;
-  const { services } = timingOf(stop, traffic);
+  const { services } = timingOf(stop.signal, traffic);
   const green = lanes && services.get(lanes.group)?.green;
   if (!lanes || !green || signal.missingCounts) return '–';
   const arrivals = computeArrivals(lanes.approach, traffic);

@@ -1,10 +1,10 @@
 /** Renders the report of a retiming from a Synchro file, as one printable HTML file. */
 
+import { GAIN_MIN_PERCENT } from '../../../machines/signals/timing-search/search/proposal.ts';
 import { renderTimeSpaceElement } from '../../diagrams/time-space-diagram.ts';
 import { type Content, html, type Markup, row, table, trusted } from '../../report/html.ts';
 import { renderPage } from '../../report/page.ts';
 import type { Verification } from '../../scenario/verification.ts';
-import { GAIN_MIN_PERCENT } from '../proposal.ts';
 import type { UtdfRetiming } from '../retime-utdf.ts';
 import { renderAnalysis, renderGrades, renderPair } from './analysis-tables.ts';
 import { listOutcomeSentences } from './finding.ts';

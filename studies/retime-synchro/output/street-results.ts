@@ -1,15 +1,23 @@
 /** What a driver meets who travels along a whole street, and what its progression costs in delay. */
-import { sumOf } from '../../../protocol/arithmetic.ts';
-import type { Arterial } from '../analysis/arterials.ts';
-import { assessSignal, averageDelayS } from '../analysis/performance.ts';
-import type { Traffic } from '../analysis/platoons.ts';
+
+import { hasUsableCounts } from '../../../machines/signals/timing-search/model/network.ts';
+import {
+  assessSignal,
+  averageDelayS,
+} from '../../../machines/signals/timing-search/model/performance.ts';
+import type { Traffic } from '../../../machines/signals/timing-search/model/platoons.ts';
 import {
   assessThroughTraffic,
   averageThroughFlowVph,
   type ThroughFigures,
-} from '../analysis/through-traffic.ts';
+} from '../../../machines/signals/timing-search/model/through-traffic.ts';
+import {
+  findCoordinatedRuns,
+  listLosses,
+} from '../../../machines/signals/timing-search/search/progression.ts';
+import { sumOf } from '../../../protocol/arithmetic.ts';
+import type { Arterial } from '../analysis/arterials.ts';
 import type { UtdfRetiming } from '../retime-utdf.ts';
-import { findCoordinatedRuns, listLosses } from '../search/progression.ts';
 
 export type DirectionResult = Omit<ThroughFigures, 'overlapS' | 'cycleS'>;
 
@@ -55,7 +63,7 @@ export const summariseProgression = ({
   traffic,
   progression,
 }: UtdfRetiming) => {
-  const counted = signals.filter((one) => one.hasUsableCounts);
+  const counted = signals.filter((one) => hasUsableCounts(one.signal));
   const computeDelayS = (some: Traffic) =>
     averageDelayS(counted.flatMap(({ signal }) => assessSignal(signal, some)));
   const leastDelayS = computeDelayS(progression.leastDelay);

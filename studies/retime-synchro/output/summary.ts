@@ -1,16 +1,25 @@
 /** The result of retiming a Synchro file as plain data: what `--json` prints, and the tables show. */
 
 import { readUnits } from '../../../formats/synchro/utdf/streets.ts';
+import {
+  findOverflows,
+  isShortLink,
+  measureLinkRoomM,
+} from '../../../machines/signals/timing-search/model/link-storage.ts';
+import { hasUsableCounts } from '../../../machines/signals/timing-search/model/network.ts';
+import {
+  averageDelayS,
+  averageStops,
+} from '../../../machines/signals/timing-search/model/performance.ts';
+import { listUnmetLimits } from '../../../machines/signals/timing-search/search/requirements.ts';
 import { FOOT_M } from '../../../protocol/district/length.ts';
 import { computeMean } from '../../comparison/statistics.ts';
 import { levelOfServiceOf } from '../../report/comparison.ts';
 import { sumVolumes, wholeVolumeOf } from '../analysis/lane-groups.ts';
-import { findOverflows, isShortLink, measureLinkRoomM } from '../analysis/link-storage.ts';
+import { toTiming } from '../analysis/network.ts';
 import { listPedestrianDelaysS } from '../analysis/pedestrian-delay.ts';
-import { averageDelayS, averageStops } from '../analysis/performance.ts';
 import { nameLanes } from '../analysis/volume-checks.ts';
 import type { BeforeAndAfter, SignalResult, UtdfRetiming } from '../retime-utdf.ts';
-import { listUnmetLimits } from '../search/requirements.ts';
 import { listFlags, summarisePhases } from './phase-summary.ts';
 import { summariseProgression, summariseStreets } from './street-results.ts';
 
@@ -57,7 +66,7 @@ export const isActuated = ({ control }: SignalSummary): boolean =>
 
 export const summariseUtdfRetiming = (retiming: UtdfRetiming) => {
   const { input, signals, lostCoordination, warnings } = retiming;
-  const counted = signals.filter((one) => one.hasUsableCounts);
+  const counted = signals.filter((one) => hasUsableCounts(one.signal));
   const before = averageDelayS(counted.flatMap(({ performance }) => performance.before));
   const after = averageDelayS(counted.flatMap(({ performance }) => performance.after));
   const gainPercent = before > 0 ? 100 * (1 - after / before) : 0;
@@ -177,8 +186,8 @@ const summariseSignal = (result: SignalResult, { district, volumes }: UtdfRetimi
     /** Differs from `cycleS` at a signal without a fixed cycle. */
     averageCycleS: mapSides(running, ({ cycleS }) => cycleS),
     /** The limits that the existing timing breaks and the new one meets. */
-    forcedBy: kept ? [] : listUnmetLimits(result, timing.before),
-    unmetLimits: listUnmetLimits(result, timing.after),
+    forcedBy: kept ? [] : listUnmetLimits(result, toTiming(signal, timing.before)),
+    unmetLimits: listUnmetLimits(result, toTiming(signal, timing.after)),
     pedestrianDelayS: averagePedestrianDelayS([result]),
     offsetS: mapSides(timing, ({ offsetS }) => offsetS),
     offsetReference: reference.description,
@@ -216,7 +225,8 @@ const summariseSignal = (result: SignalResult, { district, volumes }: UtdfRetimi
       linkRoomM: measureLinkRoomM(before.approach),
       ...mapSides({ before, after: performance.after[k] ?? before }, (side) => {
         const { approach, group, flowVph, incrementalDelayS, ...figures } = side;
-        return { ...figures, ...findOverflows(side) };
+        const levelOfService = side.volumeToCapacity > 1 ? 'F' : levelOfServiceOf(side.delayS);
+        return { ...figures, levelOfService, ...findOverflows(side) };
       }),
     })),
   };

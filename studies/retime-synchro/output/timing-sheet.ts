@@ -1,5 +1,5 @@
 /** Renders the timing sheet of one controller: a printed page from which a technician enters it. */
-import { wrapToCycle } from '../../../formats/synchro/utdf/cycle-time.ts';
+import { wrapToCycle } from '../../../machines/signals/timing-search/model/phases.ts';
 import { box, createScale, element, line, textElement } from '../../diagrams/svg.ts';
 import { html, type Markup, row, table, trusted } from '../../report/html.ts';
 import type { PhaseSummary } from './phase-summary.ts';

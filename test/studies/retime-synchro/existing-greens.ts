@@ -2,8 +2,8 @@
 import { readControllers } from '../../../formats/synchro/utdf/controller-reader.ts';
 import { readStreets } from '../../../formats/synchro/utdf/streets.ts';
 import { readTables } from '../../../formats/synchro/utdf/tables.ts';
+import { serveTiming } from '../../../machines/signals/timing-search/model/capacity-profiles.ts';
 import { buildNetwork } from '../../../studies/retime-synchro/analysis/network.ts';
-import { serveTiming } from '../../../studies/retime-synchro/signal-study.ts';
 
 /** Lists the phases of the signals with counts. */
 export const compareGreens = (text: string) => {
@@ -18,7 +18,7 @@ export const compareGreens = (text: string) => {
     .flatMap((signal) => {
       const { id, control } = signal.controller;
       const row = original.phases.get(id)?.get('actgreen');
-      const { phases: running, meanGreensS } = serveTiming(signal, signal.controller).running;
+      const { phases: running, meanGreensS } = serveTiming(signal, signal.timing).running;
       return running.flatMap(({ number }, k) => {
         const meanGreenS = meanGreensS[k] ?? 0;
         const existingS = original.number(row?.get(`d${number}`));

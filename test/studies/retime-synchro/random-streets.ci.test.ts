@@ -1,7 +1,8 @@
 /** Without `--cycle`, the search is about as good as with any single cycle that keeps the rules. */
 import { expect, test } from 'vitest';
+import { timingOf } from '../../../machines/signals/timing-search/model/platoons.ts';
+import { computeReservesS } from '../../../machines/signals/timing-search/search/split-reserves.ts';
 import { createRandom } from '../../../simulation/district/random.ts';
-import { computeReservesS } from '../../../studies/retime-synchro/search/split-reserves.ts';
 import { generateRandomStreet, SEARCH_SEEDS } from '../../../tools/synchro/random-street.ts';
 import { sized } from '../../size.ts';
 import { listLosses } from './progression-losses.ts';
@@ -13,7 +14,10 @@ const CYCLES_S = Array.from({ length: 15 }, (_, k) => 60 + 5 * k);
 const keepsReserves = ({ retiming }: ReturnType<typeof retime>): boolean =>
   retiming.signals.every((signal) => {
     const { cycleS, phases } = signal.timing.after;
-    const reservesS = computeReservesS(signal, { cycleS, isForced: false, overflowing: new Set() });
+    const reservesS = computeReservesS(
+      { signal: signal.signal, existing: timingOf(signal.signal, retiming.traffic.before) },
+      { cycleS, isForced: false, overflowing: new Set() },
+    );
     return phases.every(({ splitS }, k) => splitS >= (reservesS[k] ?? 0));
   });
 

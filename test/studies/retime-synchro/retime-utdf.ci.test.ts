@@ -4,12 +4,13 @@ import { formatSheet } from '../../../cli/output/row-text.ts';
 import { importUtdf } from '../../../formats/synchro/import/import-utdf.ts';
 import { readControllers } from '../../../formats/synchro/utdf/controller-reader.ts';
 import { readTables } from '../../../formats/synchro/utdf/tables.ts';
+import { layOutSplits, readRings } from '../../../machines/signals/timing-search/search/rings.ts';
 import { assert } from '../../../protocol/assert.ts';
+import { toController } from '../../../studies/retime-synchro/analysis/network.ts';
 import { buildAnalysisSheet } from '../../../studies/retime-synchro/output/analysis-sheet.ts';
 import { describeOutcome } from '../../../studies/retime-synchro/output/finding.ts';
 import { renderUtdfReport } from '../../../studies/retime-synchro/output/report.ts';
 import { buildControllerSheet } from '../../../studies/retime-synchro/output/sheets.ts';
-import { layOutSplits } from '../../../studies/retime-synchro/search/rings.ts';
 import { assertSafeTiming } from '../../../studies/retime-synchro/written-check.ts';
 import { retime, street, withPushButtons } from './street-fixture.ts';
 
@@ -95,7 +96,10 @@ test.each([
   const rows = [...LAGGING_LEFTS, 'Lock Timings,1,1', 'Phase1,1,3,8,,7,4,,,2,,,6,'];
   const [study] = retime(street(1, ...rows)).retiming.signals;
   assert(study !== undefined, 'the street has a signal');
-  const timing = { ...study.signal.controller, ...layOutSplits(study.rings, splitsS, 0) };
+  const timing = toController(
+    study.signal,
+    layOutSplits(readRings(study.signal.timing.phases), splitsS, 0),
+  );
   expect(() => assertSafeTiming(study, timing)).toThrow(message);
 });
 

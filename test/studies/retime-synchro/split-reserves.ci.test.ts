@@ -2,8 +2,9 @@
 
 import { existsSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { serveTiming } from '../../../machines/signals/timing-search/model/capacity-profiles.ts';
+import { computeReservesS } from '../../../machines/signals/timing-search/search/split-reserves.ts';
 import { assert } from '../../../protocol/assert.ts';
-import { computeReservesS } from '../../../studies/retime-synchro/search/split-reserves.ts';
 import { externalData } from '../../external-data.ts';
 import { editCorridor } from '../scenario/corridor-fixture.ts';
 import { retimeWith, street } from './street-fixture.ts';
@@ -23,8 +24,12 @@ const retimeArrowS = (controlType: number) => {
 const measureReserveS = (text: string, { signal = '1', phase = 3, cycleS = 120 } = {}) => {
   const [study] = retimeWith(text, { signals: [signal], analyseOnly: true }).retiming.signals;
   assert(study !== undefined, 'the signal is analysed');
-  const reservesS = computeReservesS(study, { cycleS, overflowing: new Set(), isForced: false });
-  return reservesS[study.existing.phases.findIndex(({ number }) => number === phase)];
+  const { signal: own } = study;
+  const reservesS = computeReservesS(
+    { signal: own, existing: serveTiming(own, own.timing) },
+    { cycleS, overflowing: new Set(), isForced: false },
+  );
+  return reservesS[own.timing.phases.findIndex(({ number }) => number === phase)];
 };
 
 test('only a pretimed arrow shrinks below what its turn needs', () => {

@@ -1,6 +1,6 @@
 /** The figures of a street are those of the vehicles that drive from end to end. */
 import { describe, expect, test } from 'vitest';
-import { listLosses } from '../../../studies/retime-synchro/search/progression.ts';
+import { listLosses } from '../../../machines/signals/timing-search/search/progression.ts';
 import { directionsOf } from './progression-losses.ts';
 import { readStreet, retime, retimeWith } from './street-fixture.ts';
 
