@@ -14,6 +14,8 @@ import { type Approach, type Feeder, runsFree, type Signal, sumFlows } from './n
 import { type Discharge, dischargeQueue } from './queue-discharge.ts';
 import type { LaneGroup, Timing } from './search-input.ts';
 
+export type Timings = ReadonlyMap<Signal, ServedTiming>;
+
 export type Discharges = ReadonlyMap<LaneGroup, Discharge>;
 
 /** The timing of some signals, and the traffic under it. */

@@ -8,8 +8,9 @@
 import { sumOf } from '../../../../protocol/arithmetic.ts';
 import { withOffset } from '../model/capacity-profiles.ts';
 import { hasCloseNeighbour } from '../model/link-storage.ts';
+import type { Timings } from '../model/platoons.ts';
 import type { CycleRange } from '../model/search-input.ts';
-import { HillClimb, type Settled, type SignalSystem, type Timings } from './hill-climb.ts';
+import { HillClimb, type Settled, type SignalSystem } from './hill-climb.ts';
 import { listFavoured } from './progression.ts';
 import {
   compareViolations,

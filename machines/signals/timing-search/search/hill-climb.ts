@@ -7,7 +7,13 @@ import { sumOf } from '../../../../protocol/arithmetic.ts';
 import { type ServedTiming, withOffset } from '../model/capacity-profiles.ts';
 import type { Approach, Route, Signal } from '../model/network.ts';
 import { assessApproach, type GroupPerformance } from '../model/performance.ts';
-import { computeTraffic, dischargeApproach, type Traffic, timingOf } from '../model/platoons.ts';
+import {
+  computeTraffic,
+  dischargeApproach,
+  type Timings,
+  type Traffic,
+  timingOf,
+} from '../model/platoons.ts';
 import { computeApproachCost, missesTarget } from './objective.ts';
 import {
   computeFavouredCost,
@@ -25,8 +31,6 @@ import {
 import { findBranch, type SignalTree } from './signal-tree.ts';
 import type { SplitSearch } from './split-search.ts';
 import { listBandTimings } from './street-bands.ts';
-
-export type Timings = ReadonlyMap<Signal, ServedTiming>;
 
 export interface SignalSystem {
   readonly tree: SignalTree;

@@ -14,10 +14,10 @@ import { listOverflowing } from '../model/link-storage.ts';
 import { type Approach, hasUsableCounts, runsFree, type Signal } from '../model/network.ts';
 import { assessSignal, averageDelayS } from '../model/performance.ts';
 import { selectPhases, wrapToCycle } from '../model/phases.ts';
-import { computeTraffic } from '../model/platoons.ts';
+import { computeTraffic, type Timings } from '../model/platoons.ts';
 import type { CycleRange, KeptReason, Timing } from '../model/search-input.ts';
 import { searchSystem } from './cycle-search.ts';
-import { HillClimb, type SignalSystem, shiftTiming, type Timings } from './hill-climb.ts';
+import { HillClimb, type SignalSystem, shiftTiming } from './hill-climb.ts';
 import {
   countBrokenGoals,
   listBandSignals,

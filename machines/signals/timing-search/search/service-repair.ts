@@ -6,9 +6,10 @@
  */
 
 import type { GroupPerformance } from '../model/performance.ts';
+import type { Timings } from '../model/platoons.ts';
 import type { CycleRange } from '../model/search-input.ts';
 import { countBrokenRules, listRefinements, searchSystem, TIE_SHARE } from './cycle-search.ts';
-import { HillClimb, type Settled, type SignalSystem, type Timings } from './hill-climb.ts';
+import { HillClimb, type Settled, type SignalSystem } from './hill-climb.ts';
 import { compareViolations, countViolations } from './requirements.ts';
 
 /** The share of the gain that may be given up. A loss that a requirement forces may grow by as much. */

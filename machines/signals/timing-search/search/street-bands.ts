@@ -2,8 +2,8 @@
 import { type BandStop, maximiseBandwidth } from '../../coordination/bandwidth.ts';
 import { type ServedTiming, withOffset } from '../model/capacity-profiles.ts';
 import type { Route, Signal, ThroughStop } from '../model/network.ts';
+import type { Timings } from '../model/platoons.ts';
 import { listThroughGreens } from '../model/through-traffic.ts';
-import type { Timings } from './hill-climb.ts';
 
 /** The weights of a street's second direction, relative to the first, that are tried. */
 const RATIOS = [1, 0.3, 3, 0.01, 100];
