@@ -87,7 +87,7 @@ export const buildPrograms = (
   warn: Warn,
   original = draftPrograms(tables, options),
 ): readonly SumoProgram[] => {
-  const { layout, network, street, averagesGreens, hasPedestrians } = options;
+  const { network, averagesGreens, hasPedestrians } = options;
   const { controllers } = original;
   const fixed = original.exported.programs.flatMap(
     ({ light, type }) => (type !== 'NEMA' && controllers.get(light)) || [],
@@ -103,7 +103,7 @@ export const buildPrograms = (
   const { lights } = fitDistrict(intersections, network);
   const listNumbers = createNumberLister(imported.district);
   return exported.programs.map((exportedProgram) => {
-    const program = assignZones(exportedProgram, layout, street);
+    const program = assignZones(exportedProgram, options);
     const fitted = lights.find(({ light }) => light.id === program.light);
     if (!fitted) return program;
     const numbered = { ...program, numbers: listNumbers(fitted) };

@@ -1,6 +1,5 @@
 /** Records what a study needs of a Synchro file beyond SUMO's own files. */
 import type { RecordedLane, StreetRecord } from '../../formats/sumo/io/street-record.ts';
-import { DEFAULT_DETECTOR_DISTANCE_M } from '../../formats/synchro/utdf/actuation.ts';
 import type { Warn } from '../../formats/synchro/utdf/cells.ts';
 import { farEndOf, readLaneDetectors } from '../../formats/synchro/utdf/lane-detectors.ts';
 import { readUnits } from '../../formats/synchro/utdf/streets.ts';
@@ -47,8 +46,8 @@ const recordLanes = (tables: Tables, { layout, edgesOf }: Streets, warn: Warn): 
       if (!column) return [];
       const edge = edgesOf(road).last;
       const detectors = readLaneDetectors(tables, column, warn);
-      // SUMO's controller needs a zone on every lane, which must begin at the stop line.
-      const reachM = Math.max(0, ...(detectors ?? []).map(farEndOf)) || DEFAULT_DETECTOR_DISTANCE_M;
+      // SUMO's controller takes one zone, which must begin at the stop line.
+      const reachM = Math.max(0, ...(detectors ?? []).map(farEndOf));
       return {
         id: `${edge.id}_${index}`,
         node: column.node,

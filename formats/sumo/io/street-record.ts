@@ -25,7 +25,7 @@ const laneSchema = Type.Object({
   bayM: Type.Optional(Type.Number({ exclusiveMinimum: 0 })),
   /** From the stop line upstream. Absent if unknown, and empty if the lane has none. */
   detectors: Type.Optional(Type.Array(detectorSchema)),
-  /** The length of the one zone that SUMO's NEMA controller has at the stop line. */
+  /** The length of the one zone that SUMO's NEMA controller has at the stop line, or 0 for none. */
   baselineZoneM: Type.Optional(Type.Number({ minimum: 0 })),
 });
 

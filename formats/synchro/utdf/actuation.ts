@@ -36,7 +36,7 @@ const ignoreWarning = () => {};
  * Synchro’s default distance from the stop line to the farthest upstream detector: 50 feet,
  * converted to metres.
  */
-export const DEFAULT_DETECTOR_DISTANCE_M = 15.24;
+const DEFAULT_DETECTOR_DISTANCE_M = 15.24;
 
 /**
  * Reads the controllers of a UTDF file, keyed by id, with the timing of one plan. Throws

@@ -11,8 +11,8 @@ export interface LaneDetector {
   readonly lengthM: number;
 }
 
-/** Detectors that begin within about two cars of the stop line form the stop-line zone. */
-const STOP_LINE_REACH_M = 15;
+/** Detectors that begin within 50 ft, or two cars, of the stop line form the stop-line zone. */
+const STOP_LINE_REACH_M = 15.24;
 
 export const farEndOf = ({ positionM, lengthM }: LaneDetector): number => positionM + lengthM;
 

@@ -52,7 +52,7 @@ const describeFile = (lanes: readonly RecordedLane[]): string => {
 };
 
 const hasOtherBaseline = ({ detectors = [], baselineZoneM: lengthM }: RecordedLane): boolean =>
-  lengthM !== undefined && !isSameLayout(detectors, [{ positionM: 0, lengthM }]);
+  lengthM !== undefined && !isSameLayout(detectors, lengthM > 0 ? [{ positionM: 0, lengthM }] : []);
 
 /** Returns no note for a scenario without a street record, or for signals that all have fixed times. */
 const listDetectionNotes = (

@@ -1,6 +1,7 @@
 /** `--detection existing` on scenarios from Synchro files, with real netconvert and SUMO processes. */
 import { rmSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { placeIntersections } from '../../../../formats/sumo/match/place-intersections.ts';
 import { readScenario } from '../../../../formats/sumo/scenario.ts';
 import { readTables } from '../../../../formats/synchro/utdf/tables.ts';
 import type { SensorFrame } from '../../../../protocol/cabinet/sensor-readings.ts';
@@ -9,6 +10,7 @@ import { drive } from '../../../../studies/drive/drive-run.ts';
 import { prepareDrive } from '../../../../studies/drive/drive-setup.ts';
 import { inTemporaryFolder } from '../../../../studies/retime-sumo/plain-run.ts';
 import { runStudy } from '../../../../studies/runner/run-study.ts';
+import { formatZones } from '../../../../studies/scenario/baseline-zones.ts';
 import { buildScenario, writeScenario } from '../../../../studies/scenario/scenario.ts';
 import { isInstalled, warnIfSumoMissing } from '../../../simulation/traffic/small-town.ts';
 import { editCorridor } from '../../scenario/corridor-fixture.ts';
@@ -34,7 +36,7 @@ const study = (text: string, sensing?: DetectionSpec, endS = 2, vehicles?: strin
     });
     const loops = (frames[0]?.readings ?? []).flatMap((one) => (one.kind === 'loop' ? one : []));
     const codes = (outcome.detectionNotes ?? []).map(({ code }) => code);
-    return { built, frames, loops, warnings, codes, outcome };
+    return { built, frames, loops, warnings, codes, outcome, setup };
   });
 
 describe.skipIf(!isInstalled)('with SUMO', () => {
@@ -93,6 +95,36 @@ describe.skipIf(!isInstalled)('with SUMO', () => {
     );
     expect(warnings.join('\n')).toMatch(/WBL has detectors from 100 to 150 ft.*on recall/);
     expect(codes).toContain('moreThanFile');
+  });
+
+  test('a lane without a detector has none under the existing timing either', async () => {
+    // Southbound, only the through lane has a zone. Northbound, no lane has one.
+    const text = editCorridor(
+      'Control Type,1,3',
+      'Recall,1,0,3,,0,0,3,,0',
+      'numDetects,1,0,0,,0,1,,1,1,,1,1',
+    );
+    const { built, codes, setup } = await study(text, 'existing');
+    const { params } = built.programs[0] ?? {};
+    expect([params?.get('minRecall'), params?.get('maxRecall')]).toEqual(['4', '2,6,8']);
+    expect(formatZones(built.street).filter((zone) => zone.includes('vTypes'))).toHaveLength(3);
+    expect(codes).not.toContain('baselineDiffers');
+    // SUMO's controller allows no turns on red, although the file does.
+    expect(built.layout.turns.some(({ column }) => column.allowsTurnOnRed)).toBe(true);
+    const placed = placeIntersections(setup.district.intersections, setup.scenario.roads);
+    const movements = placed.flatMap(({ groups }) => groups.flatMap((one) => one.movements ?? []));
+    expect(movements.filter(({ stopThenTurn }) => stopThenTurn)).toEqual([]);
+  });
+
+  test('a zone that is set back by 50 ft is the same on both sides', async () => {
+    const text = editCorridor('Control Type,1,3', 'DetectPos1,1,50,0,,0,0,,0,0,,0,0');
+    const { built, frames } = await study(text, 'existing');
+    expect(frames[0]?.undetected).toEqual([]);
+    const { baselineZoneM } = built.street.lanes.find(({ column }) => column === 'NBL') ?? {};
+    expect(Math.max(...(frames[0]?.lengths ?? []).map(({ lengthM }) => lengthM))).toBeCloseTo(
+      baselineZoneM ?? 0,
+      0,
+    );
   });
 
   test('an added loop that replaces a nearer one is in the note, and is no warning', async () => {
