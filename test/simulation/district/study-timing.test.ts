@@ -15,6 +15,10 @@ describe('withStudyTiming', () => {
     expect(timing).toMatchObject({ sequenceLeadMs, startUpRedMs });
   });
 
+  it('turns off the fallback cycle, which no node needs without a fault', () => {
+    expect(withStudyTiming({ ...district, fallbackCycle: true }).fallbackCycle).toBe(false);
+  });
+
   it('leaves a district with a shared intersection unchanged', () => {
     const intersections = district.intersections.map((one) => ({ ...one, nodes: {} }));
     const shared = { ...district, intersections };

@@ -20,15 +20,16 @@ const PACKAGE_NAME = /^(@[^/]+\/)?[^/]+/;
 
 /**
  * Covers a module, the modules that it imports directly or indirectly, and the versions of the
- * packages that they import. A change to any other code keeps the digest.
+ * packages that they import. A change to any other code keeps the digest, and so does one to a file
+ * whose path does not match `covered`.
  */
-export const digestModule = (entry: string): string => {
+export const digestModule = (entry: string, covered = /./): string => {
   const files = new Set([entry]);
   const parts: string[] = [];
   // Iterating a set also visits the members that the loop adds.
   for (const file of files) {
     const text = readFileSync(file, 'utf8');
-    parts.push(text);
+    if (covered.test(file)) parts.push(text);
     for (const [, specifier = ''] of text.replace(TYPE_IMPORT, '').matchAll(IMPORT)) {
       const isLocal = specifier.startsWith('.');
       const path = isLocal
@@ -40,6 +41,14 @@ export const digestModule = (entry: string): string => {
   return computeDigest(parts.join('\n'));
 };
 
-/** The worker imports all the code that a run executes, and no command, web UI or table. */
-export const digestRunCode = (): string =>
-  digestModule(resolvePackagePath('tools/bench/control/run-worker.ts'));
+/** The code that runs and measures SUMO's own programs. */
+const BASELINE_CODE = /[/\\](studies.(drive|comparison)|formats.sumo|simulation.traffic)[/\\]/;
+
+/**
+ * The worker imports all the code that a run executes, and no command, web UI or table. A baseline
+ * has no nodes, so its runs outlast a change to them.
+ */
+export const digestRunCode = (): Record<'nodes' | 'baseline', string> => {
+  const worker = resolvePackagePath('tools/bench/control/run-worker.ts');
+  return { nodes: digestModule(worker), baseline: digestModule(worker, BASELINE_CODE) };
+};

@@ -9,10 +9,16 @@ import {
 } from '../../../studies/comparison/study-run.ts';
 import { listFixedTimeLights } from '../../../studies/drive/simulator/baseline-programs.ts';
 
-export interface Control {
-  readonly options: StudyOptions;
+/** How a corridor's scenario differs from its file. */
+export interface Variant {
+  /** The share of the counted traffic. The timing remains that of the counts. Default: 100. */
+  readonly demandPercent?: number;
   /** A corridor has the timing that `greenwave retime` finds, instead of the file's own. */
   readonly isRetimed?: true;
+}
+
+export interface Control extends Variant {
+  readonly options: StudyOptions;
 }
 
 export type RunRequest = StudyRun & Control;

@@ -82,6 +82,11 @@ export const CORRIDORS = [
   defineCorridor('McClintock Drive', [51, 66, 525], HELD_OUT),
 ];
 
+/** The streets on which the leader's timing may be tuned. */
+export const SCREENED_CORRIDORS = CORRIDORS.filter(({ signals: [first = 0] }) =>
+  [51, 69, 105, 127, 213, 236].includes(first),
+);
+
 /** The held-out corridors, and the first five of the others that serve their counts. */
 export const ADVANCE_LOOP_CORRIDORS = CORRIDORS.filter(
   ({ name, isHeldOut }) =>

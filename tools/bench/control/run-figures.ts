@@ -22,6 +22,7 @@ export const RUN_FIGURES = {
   strandedTurns: (run) => run.riskCounts?.strandedTurns,
   caughtChanges: (run) => run.riskCounts?.caughtChanges,
   signalCollisions: (run) => run.riskCounts?.signalCollisions,
+  dilemmaDrivers: (run) => run.riskCounts?.dilemmaDrivers,
   collisions: (run) => run.collisions,
   teleports: (run) => run.teleports,
   keptLights: ({ lightCount, controlledLights }) =>

@@ -1,10 +1,15 @@
 /** Writes the SUMO scenario of a network into a working folder. */
 
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { readSynchroInput } from '../../../formats/synchro/synchro-input.ts';
 import { retimeUtdf } from '../../../studies/retime-synchro/retime-utdf.ts';
-import { buildScenario, writeScenario } from '../../../studies/scenario/scenario.ts';
+import {
+  buildScenario,
+  type CorridorScenario,
+  writeScenario,
+} from '../../../studies/scenario/scenario.ts';
+import type { Variant } from './measure-run.ts';
 import type { Corridor, Network } from './networks.ts';
 import { generateMap } from './random-map.ts';
 
@@ -18,24 +23,39 @@ export interface Folders {
 export const PRETIMED_DEMAND_S = 5400;
 
 export const readCorridor = ({ file, signals }: Corridor, data: string) =>
-  readSynchroInput(join(data, file), { signals: signals.map(String) });
+  readSynchroInput(resolve(data, file), signals.length > 0 ? { signals: signals.map(String) } : {});
+
+export const nameVariant = ({ isRetimed, demandPercent = 100 }: Variant): string =>
+  `${isRetimed ? 'retimed' : 'existing'}-${demandPercent}`;
+
+const scaleDemand = (scenario: CorridorScenario, share: number): CorridorScenario => ({
+  ...scenario,
+  routes: scenario.routes.map((route) => ({ ...route, volumeVph: share * route.volumeVph })),
+  street: {
+    ...scenario.street,
+    movements: scenario.street.movements.map((one) => ({
+      ...one,
+      countedVph: Math.round(share * one.countedVph),
+    })),
+  },
+});
 
 /** Replaces the network's own folder, and returns the path of its configuration. */
 export const prepareScenario = async (
   network: Network,
   folders: Folders,
-  { isRetimed = false } = {},
+  variant: Variant = {},
 ): Promise<string> => {
-  const folder = join(folders.work, isRetimed ? 'retimed' : 'scenarios', network.name);
+  const folder = join(folders.work, nameVariant(variant), network.name);
   await rm(folder, { recursive: true, force: true });
   await mkdir(folder, { recursive: true });
-  return writeFiles(network, folder, { data: folders.data, isRetimed });
+  return writeFiles(network, folder, { ...variant, data: folders.data });
 };
 
 const writeFiles = async (
   network: Network,
   folder: string,
-  { data, isRetimed }: { data: string; isRetimed: boolean },
+  { data, isRetimed, demandPercent = 100 }: Variant & { data: string },
 ): Promise<string> => {
   const { name, kind } = network;
   if ('signals' in network) {
@@ -47,8 +67,9 @@ const writeFiles = async (
       fixedTime,
       pedestrians: network.pedestrians,
     });
-    return writeScenario(folder, scenario, { durationS: fixedTime ? PRETIMED_DEMAND_S : undefined })
-      .scenario;
+    return writeScenario(folder, scaleDemand(scenario, demandPercent / 100), {
+      durationS: fixedTime ? PRETIMED_DEMAND_S : undefined,
+    }).scenario;
   }
   if (kind === 'generated map') return generateMap(folder, name);
   const source = join(data, kind === 'map' ? 'maps' : 'scenarios', name);

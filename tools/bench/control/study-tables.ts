@@ -6,40 +6,36 @@ import { runInParallel } from '../../../studies/comparison/parallel-runs.ts';
 import { compareRisks } from '../../../studies/comparison/risk-changes.ts';
 import type { StudyFigures } from '../../../studies/comparison/study-run.ts';
 import { findUnservedCounts } from '../../../studies/comparison/unserved-counts.ts';
-import type { WorkerPool } from '../../../studies/runner/worker-pool.ts';
 import type { RunCache } from '../run-cache.ts';
 import { digestRunCode, digestScenario } from './digests.ts';
 import type { RunRequest } from './measure-run.ts';
-import type { Network } from './networks.ts';
 import type { Row } from './results.ts';
 import { listFigures } from './run-figures.ts';
-import { type Folders, prepareScenario } from './scenarios.ts';
-import { STUDY_TABLES, type Table } from './table-list.ts';
+import { type Folders, nameVariant, prepareScenario } from './scenarios.ts';
+import type { Table, TableName } from './table-list.ts';
 
-export interface Measurement extends Folders {
-  readonly networks: readonly Network[];
+export interface Measurement extends Folders, Omit<Table, 'seedCount'> {
   readonly seeds: readonly number[];
   /** Default: the whole scenario. */
   readonly durationS: number | undefined;
   readonly jobs: number;
   readonly memoise: RunCache;
-  readonly pool: WorkerPool<RunRequest, StudyFigures>;
+  readonly perform: (run: RunRequest) => Promise<StudyFigures>;
 }
 
 export const measureStudyTable = async (
-  table: keyof typeof STUDY_TABLES,
+  table: TableName,
   measurement: Measurement,
 ): Promise<Row[]> => {
-  const { networks, seeds, durationS, jobs, memoise, pool } = measurement;
-  const { controls, figures }: Table = STUDY_TABLES[table];
-  const build = digestRunCode();
+  const { networks, controls, figures, seeds, durationS, jobs, memoise, perform } = measurement;
+  const code = digestRunCode();
   const prepared = await runInParallel(networks, 1, async (network) => {
-    const existing = await prepareScenario(network, measurement);
-    const end = durationS && { endS: (await readScenario(existing)).beginS + durationS };
+    const files = new Map<string, string>();
     return runInParallel(Object.entries(controls), 1, async ([control, settings]) => {
-      const file = settings.isRetimed
-        ? await prepareScenario(network, measurement, settings)
-        : existing;
+      const variant = nameVariant(settings);
+      const file = files.get(variant) ?? (await prepareScenario(network, measurement, settings));
+      files.set(variant, file);
+      const end = durationS && { endS: (await readScenario(file)).beginS + durationS };
       const scenario = digestScenario(file);
       const options = { ...settings.options, ...(end || {}) };
       return { network, control, file, scenario, settings: { ...settings, options } };
@@ -50,11 +46,12 @@ export const measureStudyTable = async (
   const runs = await runInParallel([...requests.entries()], jobs, ([index, request]) => {
     const { network, control, file, scenario, settings, seed } = request;
     // A street that `retime` keeps has the same scenario, and so shares the existing timing's runs.
+    const build = settings.options.control === 'filed' ? code.baseline : code.nodes;
     const inputs = [build, scenario, { options: settings.options }, seed];
     return memoise(JSON.stringify(inputs), async () => {
       const startedMs = performance.now();
       const options = { ...settings.options, seed };
-      const run = await pool.perform({ file, ...settings, options });
+      const run = await perform({ file, ...settings, options });
       const tookS = (performance.now() - startedMs) / 1000;
       console.error(
         `[${table} ${index + 1}/${requests.length}] ${network.name}, ${control}, seed ${seed}: ` +

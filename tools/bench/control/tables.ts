@@ -3,17 +3,15 @@
  * docs/design/benchmarks.md, prints them, and replaces each in `results.json` as soon as it is complete.
  * Exits with 1 if the results miss a target.
  */
-import { execFileSync } from 'node:child_process';
-import { join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Command, Option } from 'commander';
 import { integerInRange, jobsOption, parseSeconds } from '../../../cli/options/options.ts';
-import { findSumo } from '../../../formats/sumo/io/executables.ts';
 import { VERSION } from '../../../runtime/version.ts';
 import { runInParallel } from '../../../studies/comparison/parallel-runs.ts';
 import type { StudyFigures } from '../../../studies/comparison/study-run.ts';
 import { WorkerPool } from '../../../studies/runner/worker-pool.ts';
-import { openRunCache } from '../run-cache.ts';
+import { openSumoCache } from '../run-cache.ts';
 import type { RunRequest } from './measure-run.ts';
 import { type Network, RETIMED_CORRIDORS } from './networks.ts';
 import { compareWithRelease, readReleasedRows } from './release-comparison.ts';
@@ -58,11 +56,7 @@ const {
 const isTrial = Object.keys(trial).length > 0;
 const [data = '', work = ''] = command.args.map((path) => resolve(path));
 
-const versionText = execFileSync(findSumo('sumo', process.env), ['--version'], {
-  encoding: 'utf8',
-});
-const sumo = /\d+\.\d+\.\d+/.exec(versionText)?.[0] ?? 'unknown';
-const memoise = openRunCache(join(work, `runs-sumo-${sumo}`));
+const { sumo, memoise } = openSumoCache(work);
 const pool = new WorkerPool<RunRequest, StudyFigures>(
   fileURLToPath(new URL('run-worker.ts', import.meta.url)),
 );
@@ -85,8 +79,9 @@ const measureTable = async (name: TableName): Promise<Row[]> => {
     });
     return rows.flat();
   }
-  const { networks, seedCount } = STUDY_TABLES[name];
+  const { networks, seedCount, ...table } = STUDY_TABLES[name];
   return measureStudyTable(name, {
+    ...table,
     data,
     work,
     networks: networks.filter(isSelected),
@@ -94,7 +89,7 @@ const measureTable = async (name: TableName): Promise<Row[]> => {
     durationS: trial.duration,
     jobs,
     memoise,
-    pool,
+    perform: (run) => pool.perform(run),
   });
 };
 

@@ -86,7 +86,7 @@ export const prepareStreet = async ({ utdf, signals, timing, work }: Street) => 
   const districtFile = join(work, `${name}.district.json`);
   const { district } = parseStreetRecord(await readFile(districtRecord, 'utf8'));
   await writeFile(districtFile, JSON.stringify(district));
-  const own = [digestRunCode()];
+  const own = [digestRunCode().nodes];
   return {
     runNema: (seed: number) => run({ seed, control: 'filed' }, []),
     runDistrict: (seed: number) => run({ seed, districtFile }, own),
