@@ -1,4 +1,5 @@
 /** One actor of the system that a leader runs, and its conversion to the stored form. */
+
 import type {
   AnyActorLogic,
   AnyActorRef,
@@ -22,6 +23,7 @@ import {
   type Timer,
 } from './stored-machine.ts';
 import { link, type StoredRef } from './stored-value.ts';
+import type { Task } from './task-queue.ts';
 
 export type ActorSnapshot = Snapshot<unknown> | AnyMachineSnapshot;
 
@@ -52,7 +54,7 @@ export interface ActorNode {
   state: NodeState;
   /** These two are empty between events. The first event of the mailbox is being processed. */
   readonly mailbox: AnyEventObject[];
-  readonly deferred: (() => void)[];
+  readonly deferred: Task[];
 }
 
 export const isMachineState = (snapshot: ActorSnapshot): snapshot is AnyMachineSnapshot =>

@@ -3,6 +3,7 @@
  * timers and the invoked actors that its active states have gained, drops those that they have lost,
  * and takes the `always` transitions that the migration has enabled.
  */
+
 import { type AnyActorRef, type AnyStateNode, createActor } from 'xstate';
 import {
   type ActorNode,
@@ -15,17 +16,22 @@ import type { ActorSystem } from './actor-system.ts';
 import type { CommittedActor } from './committed-actors.ts';
 import { findLogic, isAfter, isMachine, kindOf, type StoredActor } from './stored-machine.ts';
 import { link } from './stored-value.ts';
+import type { Steps } from './task-queue.ts';
 
 /** A state that a migration has entered has no event of its own. XState takes only `always` on this one. */
 const INIT = { type: 'xstate.init' };
 
-const loadActors = (system: ActorSystem, actors: readonly CommittedActor[]) => {
-  const loaded = actors.map((actor) => {
+type LoadedActor = CommittedActor & { readonly node: ActorNode };
+
+function* loadActors(system: ActorSystem, actors: readonly CommittedActor[]): Steps<LoadedActor[]> {
+  const loaded: LoadedActor[] = [];
+  for (const actor of actors) {
     const { parent, id, src, systemId, syncSnapshot, input } = actor.stored;
     const origin = { parent, id, src, systemId, syncSnapshot };
     // An input can refer to an actor that is loaded later, so it is linked below.
-    return { ...actor, node: system.load(actor.key, actor.logic, origin, input) };
-  });
+    loaded.push({ ...actor, node: system.load(actor.key, actor.logic, origin, input) });
+    yield;
+  }
   const unlisted = new Set(loaded.flatMap(({ stored, node }) => (stored.isUnlisted ? node : [])));
   for (const { node, stored, snapshot: resolved, bytes } of loaded) {
     const children: Record<string, AnyActorRef> = {};
@@ -39,9 +45,10 @@ const loadActors = (system: ActorSystem, actors: readonly CommittedActor[]) => {
     node.input = link(node.input, system.resolve);
     const phase = isActive ? 'running' : 'ended';
     system.tree.update(node, { snapshot, phase, isRegistered: isActive, timers, bytes });
+    yield;
   }
   return loaded;
-};
+}
 
 const resumeTimers = (system: ActorSystem, node: ActorNode, states: readonly AnyStateNode[]) => {
   const { snapshot, timers: stored } = node.state;
@@ -110,10 +117,10 @@ const resumeInvokes = (
 };
 
 /** @throws If the machine cannot start what it has gained, or the result cannot be stored. */
-export const resumeSystem = (system: ActorSystem, actors: readonly CommittedActor[]): void => {
-  const loaded = loadActors(system, actors);
+export function* resumeSystem(system: ActorSystem, actors: readonly CommittedActor[]): Steps {
+  const loaded = yield* loadActors(system, actors);
   const stored = new Map(loaded.map((one) => [one.node, one.stored]));
-  system.transact(() => {
+  yield* system.transact(function* () {
     const created: ActorNode[] = [];
     for (const { node, isMigrated } of loaded) {
       if (!node.state.isStored) continue;
@@ -124,10 +131,11 @@ export const resumeSystem = (system: ActorSystem, actors: readonly CommittedActo
         resumeTimers(system, node, states);
         created.push(...resumeInvokes(system, node, states, (one) => stored.get(one)));
       } else if (kindOf(node.logic) === 'effect') system.restart(node);
+      yield;
     }
     for (const { node, migration } of loaded)
       if (migration && listActiveStates(node).some(({ always }) => always))
-        system.deliver(node, INIT);
-    for (const node of created) system.start(node);
+        yield* system.deliver(node, INIT);
+    for (const node of created) yield* system.start(node);
   });
-};
+}

@@ -8,6 +8,7 @@
  * commit. The machines therefore run in a system of their own, whose inspector sees each new actor
  * before its logic runs. It replaces that logic, and keeps the `Actor` only as the child's reference.
  */
+
 import {
   type AnyActor,
   type AnyActorLogic,
@@ -31,6 +32,7 @@ import {
 import { ActorTree } from './actor-tree.ts';
 import { isAfter, isMachine, kindOf, type Origin, ROOT_KEY, type Timer } from './stored-machine.ts';
 import { createExtension, type StoredRef } from './stored-value.ts';
+import { runTask, runWithoutPause, type Steps, type Task } from './task-queue.ts';
 
 /** Limits the `always` transitions and raised events of one step. */
 const MICROSTEPS_MAX = 10_000;
@@ -146,18 +148,12 @@ export class ActorSystem {
   }
 
   /** Runs one event, with all that follows from it. If this throws, the event has had no effect. */
-  transact(run: () => void): void {
+  *transact(run: Task): Steps {
     const effectCount = this.#effects.length;
     this.#refusal = undefined;
     this.#deliveries = 0;
     try {
-      this.tree.transact(() => {
-        run();
-        if (this.#refusal) throw this.#refusal;
-        const { status, error } = this.root.state.snapshot;
-        if (status === 'error') throw error instanceof Error ? error : new Error(messageOf(error));
-        this.#options.validate(this.root);
-      });
+      yield* this.tree.transact(() => this.#runAndValidate(run));
     } catch (error) {
       this.#effects.length = effectCount;
       throw this.#refusal ?? error;
@@ -165,10 +161,10 @@ export class ActorSystem {
   }
 
   /** Runs the first step of a new system. */
-  begin(machine: AnyStateMachine, input: unknown): void {
-    this.transact(() => {
+  begin(machine: AnyStateMachine, input: unknown): Steps {
+    return this.transact(() => {
       createActor(machine, { parent: this.host, input });
-      this.start(this.root);
+      return this.start(this.root);
     });
   }
 
@@ -196,12 +192,12 @@ export class ActorSystem {
     return this.#nodes.get(ref) ?? (key === undefined ? undefined : this.tree.get(key));
   }
 
-  start(node: ActorNode): void {
+  *start(node: ActorNode): Steps {
     if (node.state.phase !== 'created') return;
     this.tree.update(node, { phase: 'running' });
     if (kindOf(node.logic) === 'effect') {
       this.#effects.push({ type: 'start', node });
-      for (const event of node.mailbox.splice(0)) this.deliver(node, event);
+      for (const event of node.mailbox.splice(0)) yield* this.deliver(node, event);
       return;
     }
     // Events that arrive during the start wait for its end.
@@ -211,9 +207,9 @@ export class ActorSystem {
     if (snapshot.status === 'active' && isMachineState(snapshot))
       for (const ref of Object.values<AnyActorRef | undefined>(snapshot.children))
         if (ref?.getSnapshot().status === 'active') ref.start();
-    this.#finishStep(node);
+    yield* this.#finishStep(node);
     node.mailbox.shift();
-    this.#drain(node);
+    yield* this.#drain(node);
   }
 
   /** Restarts an effect that was running under the previous leader. */
@@ -221,7 +217,7 @@ export class ActorSystem {
     this.#effects.push({ type: 'start', node });
   }
 
-  deliver(node: ActorNode, event: AnyEventObject): void {
+  *deliver(node: ActorNode, event: AnyEventObject): Steps {
     if (node.state.phase === 'ended') return;
     if (kindOf(node.logic) === 'effect') {
       if (node.state.phase === 'created') node.mailbox.push(event);
@@ -229,7 +225,7 @@ export class ActorSystem {
       return;
     }
     this.tree.update(node, { cause: event });
-    if (node.mailbox.push(event) === 1 && node.state.phase === 'running') this.#drain(node);
+    if (node.mailbox.push(event) === 1 && node.state.phase === 'running') yield* this.#drain(node);
   }
 
   /** Stops and removes a child. One that is processing an event finishes that first. */
@@ -263,14 +259,22 @@ export class ActorSystem {
     });
   }
 
-  fire(node: ActorNode, fired: Timer): void {
+  *fire(node: ActorNode, fired: Timer): Steps {
     const timers = node.state.timers.flatMap((timer) => {
       if (timer !== fired) return timer;
       return isAfter(timer) ? { ...timer, dueMs: undefined } : [];
     });
     this.tree.update(node, { timers });
     const receiver = fired.to === undefined ? node : this.tree.get(fired.to);
-    if (receiver) this.deliver(receiver, fired.event);
+    if (receiver) yield* this.deliver(receiver, fired.event);
+  }
+
+  *#runAndValidate(run: Task): Steps {
+    yield* runTask(run);
+    if (this.#refusal) throw this.#refusal;
+    const { status, error } = this.root.state.snapshot;
+    if (status === 'error') throw error instanceof Error ? error : new Error(messageOf(error));
+    this.#options.validate(this.root);
   }
 
   #findBySystemId(systemId: string): AnyActorRef | undefined {
@@ -345,9 +349,9 @@ export class ActorSystem {
     // `sendParent` of the root reaches the parent of the replicated actor.
     if (!parent) Object.assign(ref, { _parent: scope.self._parent });
     ref.getSnapshot = () => this.#readSnapshot(node);
-    ref.start = () => this.start(node);
+    ref.start = () => runWithoutPause(this.start(node));
     ref.send = (event) =>
-      this.tree.isInTransaction ? this.deliver(node, event) : submit(key, event);
+      this.tree.isInTransaction ? runWithoutPause(this.deliver(node, event)) : submit(key, event);
     ref.subscribe = (...observers: unknown[]) => {
       const committed = findCommitted(key);
       return committed ? Reflect.apply(committed.subscribe, committed, observers) : NO_SUBSCRIPTION;
@@ -367,7 +371,7 @@ export class ActorSystem {
     return parent ? snapshot : { ...committed, ...snapshot };
   }
 
-  #drain(node: ActorNode): void {
+  *#drain(node: ActorNode): Steps {
     const { mailbox, logic } = node;
     for (let event = mailbox[0]; event; mailbox.shift(), event = mailbox[0]) {
       const limit = DELIVERIES_MAX + DELIVERIES_PER_ACTOR * this.tree.touchedCount;
@@ -379,8 +383,9 @@ export class ActorSystem {
       else {
         const current = event;
         this.#compute(node, (scope) => logic.transition(node.state.snapshot, current, scope));
-        this.#finishStep(node);
+        yield* this.#finishStep(node);
       }
+      yield;
     }
   }
 
@@ -417,10 +422,10 @@ export class ActorSystem {
   }
 
   /** Runs the built-in actions of a step, and then tells the parent. */
-  #finishStep(node: ActorNode): void {
+  *#finishStep(node: ActorNode): Steps {
     try {
       // An action can append further ones.
-      for (const run of node.deferred) run();
+      for (const run of node.deferred) yield* runTask(run);
     } catch (error) {
       if (this.#refusal) throw this.#refusal;
       this.#fail(node, error);
@@ -431,11 +436,11 @@ export class ActorSystem {
     const { status, output, error } = snapshot;
     if (status !== 'active') this.end(node, snapshot);
     if (!parent) return;
-    if (status === 'error') this.deliver(parent, toErrorEvent(ref.id, error));
+    if (status === 'error') yield* this.deliver(parent, toErrorEvent(ref.id, error));
     else if (status === 'done')
-      this.deliver(parent, { type: `xstate.done.actor.${ref.id}`, output, actorId: ref.id });
+      yield* this.deliver(parent, { type: `xstate.done.actor.${ref.id}`, output, actorId: ref.id });
     else if (origin.syncSnapshot)
-      this.deliver(parent, { type: `xstate.snapshot.${ref.id}`, snapshot });
+      yield* this.deliver(parent, { type: `xstate.snapshot.${ref.id}`, snapshot });
   }
 
   #remove(node: ActorNode): void {
@@ -491,7 +496,7 @@ export class ActorSystem {
     }
   }
 
-  #send(node: ActorNode, { to, event, delay: delayMs, id }: ActionParams): void {
+  *#send(node: ActorNode, { to, event, delay: delayMs, id }: ActionParams): Steps {
     if (!to) throw new Error(`the receiver of ${event.type} does not exist`);
     const key = this.#options.keys.get(to);
     if (delayMs !== undefined) {
@@ -504,7 +509,7 @@ export class ActorSystem {
     }
     const sent = event.type === 'xstate.error' ? toErrorEvent(node.ref.id, event['data']) : event;
     const receiver = this.nodeOf(to);
-    if (receiver) this.deliver(receiver, sent);
+    if (receiver) yield* this.deliver(receiver, sent);
     else if (key === undefined) this.#effects.push({ type: 'sendOut', to, event: sent });
   }
 

@@ -3,9 +3,11 @@
  * the actors that it has touched in a state that can be stored, or it is undone. Both take time in
  * proportion to those actors only.
  */
+
 import { ACTORS_MAX, SYSTEM_BYTES_MAX } from '../../protocol/cluster/replicated-actor.ts';
 import type { Extension } from '../cluster-member/json-value.ts';
 import { type ActorNode, encodeActor, isListed, type NodeState } from './actor-node.ts';
+import { runTask, type Steps, type Task } from './task-queue.ts';
 
 export class ActorTree {
   /** The next key of an actor or a timer. */
@@ -51,14 +53,22 @@ export class ActorTree {
     this.#setState(node, { ...node.state, ...changes });
   }
 
-  /** @throws The error of `run`, or one for the user if the result cannot be stored. */
-  transact(run: () => void): void {
+  /**
+   * Whatever runs during a pause is outside the transaction.
+   *
+   * @throws The error of `run`, or one for the user if the result cannot be stored.
+   */
+  *transact(run: Task): Steps {
     const undo = new Map<ActorNode, NodeState>();
     const [serial, bytes, count] = [this.serial, this.#bytes, this.#nodes.size];
     this.#undo = undo;
     try {
-      run();
-      const encoded = [...undo.keys()].map((node) => [node, this.#encode(node)] as const);
+      for (const _ of runTask(run)) yield* this.#pause();
+      const encoded: [ActorNode, unknown][] = [];
+      for (const node of undo.keys()) {
+        encoded.push([node, this.#encode(node)]);
+        yield* this.#pause();
+      }
       if (this.#bytes > Math.max(bytes, SYSTEM_BYTES_MAX))
         throw new Error(describeExcess(`${this.#bytes} bytes as JSON`, SYSTEM_BYTES_MAX));
       if (this.#nodes.size > Math.max(count, ACTORS_MAX))
@@ -82,6 +92,13 @@ export class ActorTree {
     const changes = this.#changes;
     this.#changes = new Map();
     return changes;
+  }
+
+  *#pause(): Steps {
+    const undo = this.#undo;
+    this.#undo = undefined;
+    yield;
+    this.#undo = undo;
   }
 
   #encode(node: ActorNode): unknown {

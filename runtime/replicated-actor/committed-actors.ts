@@ -3,6 +3,7 @@
  * is an XState actor in the application's own system, which holds the committed snapshot and passes
  * its events to the cluster. An update takes time in proportion to the actors that have changed.
  */
+
 import {
   type AnyActorLogic,
   type AnyActorRef,
@@ -28,6 +29,7 @@ import {
 } from './migration.ts';
 import { findLogic, ROOT_KEY, type StoredActor } from './stored-machine.ts';
 import { parseStored, type StoredRef } from './stored-value.ts';
+import type { Steps } from './task-queue.ts';
 import { createUpdate, isUpdate } from './update-events.ts';
 
 /** True for the event with which XState tells a parent of a child's end. The leader has sent its own. */
@@ -130,12 +132,12 @@ export class CommittedActors {
    * @returns The root's snapshot, if it has changed.
    * @throws An error for the user if this member cannot run the state. Nothing has changed then.
    */
-  update(
+  *update(
     state: ActorState,
     causes: Iterable<[number, AnyEventObject]> = [],
-  ): AnyMachineSnapshot | undefined {
+  ): Steps<AnyMachineSnapshot | undefined> {
     this.finish();
-    const { restored, removed } = this.#restoreChanges(state);
+    const { restored, removed } = yield* this.#restoreChanges(state);
     this.#state = state;
     for (const [key, event] of causes) this.#causes.set(key, event);
     const changed = new Set<View>();
@@ -235,7 +237,10 @@ export class CommittedActors {
     return text === this.#state.text ? [] : [{ key: ROOT_KEY, text }];
   }
 
-  #restoreChanges(state: ActorState) {
+  /** It changes no view, so a pause shows no part of a commit. */
+  *#restoreChanges(
+    state: ActorState,
+  ): Steps<{ restored: Map<number, CommittedActor>; removed: number[] }> {
     const obstacle = this.#obstacle;
     // Otherwise each commit would restore all actors up to that one again.
     if (obstacle && (state.text ?? findText(state.actors, obstacle.key)) === obstacle.text)
@@ -254,6 +259,7 @@ export class CommittedActors {
         this.#obstacle = { key, text, error };
         throw error;
       }
+      yield;
     }
     this.#obstacle = undefined;
     if (!restored.has(ROOT_KEY) && !this.#views.has(ROOT_KEY))

@@ -1,4 +1,5 @@
 /** Turns the actors that have changed into the contents of log entries. */
+
 import { listActors } from '../../machines/cluster/member/actor-table.ts';
 import type { RunResult } from '../../machines/cluster/replicated-actor/primary.ts';
 import {
@@ -9,13 +10,14 @@ import {
 import type { ActorNode } from './actor-node.ts';
 import type { ActorSystem } from './actor-system.ts';
 import { toLegacyState } from './legacy-format.ts';
+import type { Steps } from './task-queue.ts';
 import { CAUSES_BYTES_MAX } from './update-events.ts';
 
 const CHANGE_OVERHEAD_BYTES = 50;
 /** An entry holds the largest actor, even if escaping doubles it. */
 const ENTRY_BYTES_MAX = 2 * VALUE_BYTES_MAX + CHANGE_OVERHEAD_BYTES;
 
-const splitChanges = (changes: readonly ActorChange[]): ActorChange[][] => {
+function* splitChanges(changes: readonly ActorChange[]): Steps<ActorChange[][]> {
   let part: ActorChange[] = [];
   const parts = [part];
   let bytes = 0;
@@ -27,9 +29,10 @@ const splitChanges = (changes: readonly ActorChange[]): ActorChange[][] => {
     }
     part.push(change);
     bytes += size;
+    yield;
   }
   return parts;
-};
+}
 
 /** Only inspectors read the causes, so they are left out where the state may fill the entry. */
 const fitCauses = (outcome: RunResult, stateBytes: number): RunResult => {
@@ -55,11 +58,11 @@ export class EntryWriter {
   }
 
   /** Returns the entries for a set of changes. Only the last takes effect, and it has the `outcome`. */
-  write(
+  *write(
     system: ActorSystem,
     changed: ReadonlyMap<ActorNode, unknown>,
     outcome: RunResult,
-  ): RunResult[] {
+  ): Steps<RunResult[]> {
     for (const [node, json] of changed) this.#pending.set(node, json);
     const { serial } = system.tree;
     if (this.isLegacy) {
@@ -71,7 +74,10 @@ export class EntryWriter {
         { ...fitCauses(outcome, 2 * Buffer.byteLength(text)), serial, ...(hasChanged && { text }) },
       ];
     }
-    const parts = splitChanges([...this.#listDropped(system), ...this.#takeChanges()]);
+    const parts = yield* splitChanges([
+      ...this.#listDropped(system),
+      ...(yield* this.#takeChanges()),
+    ]);
     const lastBytes = (parts.at(-1) ?? []).reduce(
       (sum, { text = '' }) => sum + 2 * Buffer.byteLength(text) + CHANGE_OVERHEAD_BYTES,
       0,
@@ -94,7 +100,7 @@ export class EntryWriter {
     return dropped.map((key) => ({ key, isRemoved: true }));
   }
 
-  #takeChanges(): ActorChange[] {
+  *#takeChanges(): Steps<ActorChange[]> {
     const changes: ActorChange[] = [];
     for (const [{ key, state }, json] of this.#pending) {
       const text = json === undefined ? undefined : JSON.stringify(json);
@@ -105,6 +111,7 @@ export class EntryWriter {
         this.#texts.set(key, text);
         changes.push({ key, text });
       }
+      yield;
     }
     this.#pending.clear();
     return changes;

@@ -1,9 +1,11 @@
 /** Computes what a member shows until it has the cluster's state. */
+
 import type { AnyMachineSnapshot, AnyStateMachine } from 'xstate';
 import { ActorKeys } from './actor-keys.ts';
 import { isMachineState } from './actor-node.ts';
 import { ActorSystem, type SystemOptions } from './actor-system.ts';
 import { ROOT_KEY } from './stored-machine.ts';
+import { runWithoutPause } from './task-queue.ts';
 
 type Options = Pick<SystemOptions, 'scope' | 'wall' | 'submit'>;
 
@@ -17,7 +19,7 @@ const tryFirstStep = (machine: AnyStateMachine, input: unknown, options: Options
     validate: () => {},
   });
   try {
-    system.begin(machine, input);
+    runWithoutPause(system.begin(machine, input));
     return system.root.state.snapshot;
   } catch {
     // The error matters only to the first leader, which runs the step again and ends with it.

@@ -5,6 +5,7 @@
  *
  * Events and effects run in slices of time, so that a backlog does not delay the heartbeats.
  */
+
 import type {
   AnyActorScope,
   AnyEventObject,
@@ -26,7 +27,7 @@ import type { ActorKeys } from './actor-keys.ts';
 import type { ActorNode } from './actor-node.ts';
 import { resumeSystem } from './actor-resume.ts';
 import { ActorSystem, type Effect } from './actor-system.ts';
-import type { CommittedActors } from './committed-actors.ts';
+import type { CommittedActor, CommittedActors } from './committed-actors.ts';
 import { EffectActors } from './effect-actors.ts';
 import { EntryWriter } from './entry-writer.ts';
 import { type FencingToken, fencingTokens } from './fencing-token.ts';
@@ -35,6 +36,7 @@ import { type LocalEvent, LocalEvents } from './local-events.ts';
 import { parseEvent, QUEUE_EVENTS_MAX } from './outbox.ts';
 import { ROOT_KEY } from './stored-machine.ts';
 import { link } from './stored-value.ts';
+import { SLICE_MS, type Steps, type Task } from './task-queue.ts';
 import { collectCauses, encodeCause } from './update-events.ts';
 
 const REASON_CHARS_MAX = 500;
@@ -43,7 +45,6 @@ const FAULT_REASON_CHARS_MAX = 200;
 const FAULT_NAME_CHARS_MAX = 80;
 /** An entry takes no further event once its rejections have this size. */
 const REJECTIONS_BYTES_MAX = 16_000;
-const SLICE_MS = 50;
 
 export interface RunnerOptions {
   readonly machine: AnyStateMachine;
@@ -91,10 +92,12 @@ export class MachineRunner {
   #onIdle: (() => void) | undefined;
   /** When the batches that wait for earlier local events were first offered. */
   #batchesSinceMs: number | undefined;
+  /** True while an event is being applied, which can be paused and still be undone. */
+  #isApplying = false;
   #isStopped = false;
 
   constructor(options: RunnerOptions) {
-    const { machine, input, state, committed, keys, token, clock, wall } = options;
+    const { state, committed, keys, token, clock, wall } = options;
     this.#options = options;
     this.#writer = new EntryWriter(state);
     this.#locals = new LocalEvents(clock, wall, options.onEventQueued);
@@ -113,10 +116,18 @@ export class MachineRunner {
       onEmitted: ({ key }, event) => committed.emit(key, event),
     });
     this.checkFormat();
-    if (state) resumeSystem(this.#system, committed.list());
-    else this.#system.begin(machine, input);
+  }
+
+  /**
+   * @param actors The actors of the committed state.
+   * @throws If the machine cannot start, or cannot resume that state.
+   */
+  *start(actors: readonly CommittedActor[]): Steps {
+    const { machine, input, state } = this.#options;
+    if (!state) return yield* this.#system.begin(machine, input);
+    yield* resumeSystem(this.#system, actors);
     // A deadline that passed without a leader precedes the events that have waited for one.
-    if (state) this.#locals.setTimers(this.#system.tree.list());
+    this.#locals.setTimers(this.#system.tree.list());
   }
 
   /** The events that have caused the last entry, with the payloads that the entry lacks. */
@@ -131,10 +142,10 @@ export class MachineRunner {
   }
 
   /** Processes the waiting events that fit in one slice, and returns the next entry. */
-  run(batches: readonly Batch[]): RunResult {
+  *run(batches: readonly Batch[]): Steps<RunResult> {
     if (this.#entries.length === 0) {
       this.checkFormat();
-      const receipts = this.#applyEvents(batches);
+      const receipts = yield* this.#applyEvents(batches);
       const faults = this.#listFaults();
       const changed = this.#system.tree.takeChanges();
       const outcome = { receipts, ...(faults.length > 0 && { faults }) };
@@ -143,7 +154,7 @@ export class MachineRunner {
       const causes = [...this.#causes].map(encodeCause);
       for (const node of this.#changed)
         if (node.state.cause) this.#system.tree.update(node, { cause: undefined });
-      this.#entries = this.#writer.write(this.#system, changed, {
+      this.#entries = yield* this.#writer.write(this.#system, changed, {
         ...outcome,
         ...(causes.length > 0 && { causes }),
       });
@@ -180,7 +191,7 @@ export class MachineRunner {
 
   #receive(node: ActorNode, event: AnyEventObject): void {
     const { onError } = this.#options;
-    if (this.#isStopped || !node.state.isStored) this.#drop({ node, event });
+    if (this.#isStopped || !(node.state.isStored || this.#isApplying)) this.#drop({ node, event });
     else if (this.#locals.sentCount < QUEUE_EVENTS_MAX || hasEnded({ node, event }))
       this.#locals.add(node, event);
     else
@@ -197,17 +208,20 @@ export class MachineRunner {
   }
 
   /** Returns the reason if the event is rejected. It then has no effect. */
-  #apply(run: () => void): string | undefined {
+  *#apply(run: Task): Steps<string | undefined> {
+    this.#isApplying = true;
     try {
-      this.#system.transact(run);
+      yield* this.#system.transact(run);
       return undefined;
     } catch (error) {
       return messageOf(error).slice(0, REASON_CHARS_MAX);
+    } finally {
+      this.#isApplying = false;
     }
   }
 
   /** Batches follow the local events that were due when they arrived, and precede later ones. */
-  #applyEvents(batches: readonly Batch[]): Receipt[] {
+  *#applyEvents(batches: readonly Batch[]): Steps<Receipt[]> {
     const { clock } = this.#options;
     const startMs = clock.now();
     const isLate = () => clock.now() - startMs >= SLICE_MS;
@@ -221,13 +235,13 @@ export class MachineRunner {
         this.#batchesSinceMs = batches.length > 0 ? untilMs : undefined;
         return [];
       }
-      this.#applyLocal(local);
+      yield* this.#applyLocal(local);
     }
     this.#batchesSinceMs = undefined;
-    return this.#applyBatches(batches, isLate);
+    return yield* this.#applyBatches(batches, isLate);
   }
 
-  #applyLocal(local: LocalEvent): void {
+  *#applyLocal(local: LocalEvent): Steps {
     const { node, event } = local;
     if (isOutdated(local)) {
       this.#locals.remove(local);
@@ -236,13 +250,13 @@ export class MachineRunner {
     }
     const system = this.#system;
     const timer = local.serial === undefined ? undefined : findTimer(local);
-    const reason = this.#apply(() => {
+    const reason = yield* this.#apply(() => {
       if (timer) return system.fire(node, timer);
       if (hasFailed(local))
         system.end(node, { status: 'error', output: undefined, error: event['error'] });
       else if (hasEnded(local))
         system.end(node, { status: 'done', output: event['output'], error: undefined });
-      if (node.parent) system.deliver(node.parent, event);
+      return node.parent && system.deliver(node.parent, event);
     });
     if (reason === undefined) this.#locals.remove(local);
     else {
@@ -269,7 +283,7 @@ export class MachineRunner {
     return faults;
   }
 
-  #applyBatches(batches: readonly Batch[], isLate: () => boolean): Receipt[] {
+  *#applyBatches(batches: readonly Batch[], isLate: () => boolean): Steps<Receipt[]> {
     const receipts: Receipt[] = [];
     let [count, rejectionBytes] = [0, 0];
     const isFull = () =>
@@ -285,7 +299,7 @@ export class MachineRunner {
         if (receipt.through >= first && isFull()) break;
         count += 1;
         receipt.through += 1;
-        const reason = text === '' ? undefined : this.#apply(() => this.#deliver(text));
+        const reason = text === '' ? undefined : yield* this.#apply(() => this.#deliver(text));
         if (reason === undefined) continue;
         const rejection = { number: receipt.through, reason };
         receipt.rejections.push(rejection);
@@ -295,7 +309,7 @@ export class MachineRunner {
     return receipts;
   }
 
-  #deliver(text: string): void {
+  #deliver(text: string): Steps {
     const system = this.#system;
     const { key, event, hasRefs } = parseEvent(text);
     const node = system.tree.get(key);
@@ -305,7 +319,7 @@ export class MachineRunner {
           ? 'the machine has reached its final state'
           : 'the actor has stopped',
       );
-    system.deliver(node, hasRefs ? link(event, system.resolve) : event);
+    return system.deliver(node, hasRefs ? link(event, system.resolve) : event);
   }
 
   #runEffectsSlice(): void {

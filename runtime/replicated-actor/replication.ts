@@ -2,6 +2,7 @@
  * Connects one member's parts of a replicated actor: its node, the statecharts `sender` and `primary`,
  * the queue of its own events and, while it leads, the application's machine.
  */
+
 import { randomBytes } from 'node:crypto';
 import {
   type Actor,
@@ -15,11 +16,11 @@ import type { Clock } from '../../actors/bus/clock.ts';
 import type { MemberHost } from '../../actors/node/member-host.ts';
 import { primaryMachine } from '../../machines/cluster/replicated-actor/primary.ts';
 import { senderMachine } from '../../machines/cluster/replicated-actor/sender.ts';
-import type { ActorState, Fault } from '../../protocol/cluster/replicated-actor.ts';
+import type { ActorState, Batch, Fault } from '../../protocol/cluster/replicated-actor.ts';
 import { messageOf } from '../../protocol/error-message.ts';
 import type { ReplicationDetails } from '../../protocol/replication-details.ts';
 import type { ActorKeys } from './actor-keys.ts';
-import { CommittedActors, isEcho } from './committed-actors.ts';
+import { type CommittedActor, CommittedActors, isEcho } from './committed-actors.ts';
 import type { FencingToken } from './fencing-token.ts';
 import { MachineRunner } from './machine-runner.ts';
 import { listVersions, nameSystemVersion } from './machine-version.ts';
@@ -29,6 +30,7 @@ import { CommitError, describeRequest, type OnOutcome, Outbox } from './outbox.t
 import { Rollout } from './rollout.ts';
 import { ROOT_KEY } from './stored-machine.ts';
 import { createExtension } from './stored-value.ts';
+import { type Steps, type Task, TaskQueue } from './task-queue.ts';
 
 /** What the snapshot of a replicated actor says about its replication. */
 export interface ReplicationStatus {
@@ -82,6 +84,7 @@ const hasActors = ({ text, actors, staged }: ActorState): boolean =>
 export class Replication {
   readonly #options: ReplicationOptions;
   readonly #outbox: Outbox;
+  readonly #tasks: TaskQueue;
   readonly #actors: CommittedActors;
   readonly #sender: Actor<typeof senderMachine>;
   readonly #primary: Actor<typeof primaryMachine>;
@@ -103,6 +106,7 @@ export class Replication {
   constructor(options: ReplicationOptions) {
     this.#options = options;
     const { clock, member, keys } = options;
+    this.#tasks = new TaskQueue(clock, options.onFailed);
     this.#outbox = new Outbox(createExtension(keys));
     this.#actors = new CommittedActors({
       ...options,
@@ -170,6 +174,7 @@ export class Replication {
   stop(reason: string): void {
     if (this.#isStopped) return;
     this.#isStopped = true;
+    this.#tasks.stop();
     this.#runner?.stop();
     this.#rollout?.stop();
     this.#sender.stop();
@@ -180,18 +185,8 @@ export class Replication {
   }
 
   /** Keeps the application's code off the stack of the node's bus, and the order of the calls. */
-  #defer(run: () => void): void {
-    queueMicrotask(() => {
-      if (!this.#isStopped) this.#guard(run);
-    });
-  }
-
-  #guard(run: () => void): void {
-    try {
-      run();
-    } catch (error) {
-      this.#options.onFailed(error);
-    }
+  #defer(task: Task): void {
+    this.#tasks.add(task);
   }
 
   #scheduleFlush(): void {
@@ -225,7 +220,7 @@ export class Replication {
     this.#publish({});
   }
 
-  #recordCommit(actor: ActorState, term: number): void {
+  *#recordCommit(actor: ActorState, term: number): Steps {
     const before = this.#committed;
     if (actor.revision <= (before?.revision ?? 0)) return;
     const { machine } = this.#options;
@@ -239,7 +234,7 @@ export class Replication {
     let incompatibility: string | undefined;
     try {
       if (hasActors(actor))
-        [snapshot, this.#shown] = [this.#actors.update(actor, runner?.causes), actor];
+        [snapshot, this.#shown] = [yield* this.#actors.update(actor, runner?.causes), actor];
     } catch (error) {
       incompatibility = messageOf(error);
     }
@@ -280,7 +275,11 @@ export class Replication {
 
   #wirePrimary(): void {
     const primary = this.#primary;
-    primary.on('machine.start', () => this.#guard(() => this.#startRunner()));
+    primary.on('machine.start', () => {
+      const [runner, actors] = [this.#createRunner(), this.#actors.list()];
+      this.#runner = runner;
+      this.#defer(() => this.#startRunner(runner, actors));
+    });
     primary.on('machine.stop', () => {
       const runner = this.#runner;
       this.#runner = undefined;
@@ -289,11 +288,7 @@ export class Replication {
     // The effects of the previous entry run first, and what they cause can share this one.
     primary.on('machine.run', ({ batches }) => {
       const runner = this.#runner;
-      const run = () => {
-        if (runner && runner === this.#runner)
-          primary.send({ type: 'machine.ran', result: runner.run(batches) });
-      };
-      this.#defer(() => runner?.whenIdle(() => this.#guard(run)));
+      this.#defer(() => runner?.whenIdle(() => this.#defer(() => this.#run(runner, batches))));
     });
     primary.on('machine.commit', () => {
       this.#committedRunner = this.#runner;
@@ -306,18 +301,23 @@ export class Replication {
     });
   }
 
-  #startRunner(): void {
+  *#run(runner: MachineRunner, batches: readonly Batch[]): Steps {
+    if (runner !== this.#runner) return;
+    const result = yield* runner.run(batches);
+    if (runner === this.#runner) this.#primary.send({ type: 'machine.ran', result });
+  }
+
+  *#startRunner(runner: MachineRunner, actors: readonly CommittedActor[]): Steps {
+    if (runner !== this.#runner) return;
     try {
-      this.#runner = this.#createRunner();
+      yield* runner.start(actors);
     } catch (error) {
       if (!this.#committed) throw error;
-      this.#defer(() => {
-        this.#primary.send({ type: 'leadership.ended' });
-        this.#rollout?.recordFailure(
-          `the machine cannot resume the stored state: ${messageOf(error)}. The state is kept. Correct the machine or \`migrate\`, and restart this member`,
-        );
-        this.#publish({});
-      });
+      this.#primary.send({ type: 'leadership.ended' });
+      this.#rollout?.recordFailure(
+        `the machine cannot resume the stored state: ${messageOf(error)}. The state is kept. Correct the machine or \`migrate\`, and restart this member`,
+      );
+      this.#publish({});
     }
   }
 

@@ -332,6 +332,71 @@ test('slow events and slow actions leave time for the heartbeats', async () => {
   expect(turns).toHaveLength(9);
 });
 
+describe('an event for many slow children', () => {
+  const start = async () => {
+    const world = { busyMs: 0, pauses: [] as number[], onPause: () => {}, sendBack: () => {} };
+    const slow = createMachine({
+      context: { count: 0 },
+      on: {
+        go: {
+          actions: assign(({ context, event, self }) => {
+            world.busyMs += 20;
+            if (self.id === event['failAt']) throw new Error('failed');
+            // A timer stands for the heartbeats.
+            cluster.clock.setTimeout(() => {
+              world.pauses.push(world.busyMs);
+              world.onPause();
+            }, 0);
+            return { count: context['count'] + 1 };
+          }),
+        },
+      },
+    });
+    const socket = fromCallback(({ sendBack }) => {
+      world.sendBack = () => sendBack({ type: 'data' });
+    });
+    const ids = Array.from({ length: 9 }, (_, k) => `c${k}`);
+    const machine: AnyStateMachine = createMachine({
+      context: { hasData: false },
+      invoke: [{ id: 'socket', src: socket }, ...ids.map((id) => ({ id, src: slow }))],
+      on: {
+        go: {
+          actions: [stopChild('socket'), ...ids.map((id) => sendTo(id, ({ event }) => event))],
+        },
+        data: { actions: assign({ hasData: true }) },
+      },
+    } as object);
+    const cluster = Object.assign(new SimulatedReplicas(machine), { expect: 1 });
+    cluster.readBusyMs = () => world.busyMs;
+    cluster.start('a');
+    const { leader } = await cluster.awaitLeader();
+    const readCounts = () => ids.map((id) => childOf(leader, id).getSnapshot().context.count);
+    return { world, cluster, leader, readCounts };
+  };
+
+  test('leaves time for the heartbeats, and takes effect as a whole', async () => {
+    const { world, cluster, leader, readCounts } = await start();
+    const shown = new Set<number>();
+    world.onPause = () => shown.add(new Set(readCounts()).size);
+    await cluster.await(commit(leader.actor, GO));
+    await cluster.run(10);
+    expect([...new Set(world.pauses)]).toEqual([60, 120, 180]);
+    expect([shown, new Set(readCounts())]).toEqual([new Set([1]), new Set([1])]);
+  });
+
+  test('is undone as a whole, and loses no event that has arrived during a pause', async () => {
+    const { world, cluster, leader, readCounts } = await start();
+    world.onPause = () => {
+      world.sendBack();
+      world.onPause = () => {};
+    };
+    const failing = commit(leader.actor, { ...GO, failAt: 'c8' });
+    await expect(cluster.await(failing)).rejects.toThrow('rejected: failed');
+    const { context } = await cluster.await(readCurrent(leader.actor));
+    expect([context.hasData, new Set(readCounts())]).toEqual([true, new Set([0])]);
+  });
+});
+
 test.each([
   ['ends', { always: 'closed' }],
   ['throws', { entry: assign(() => JSON.parse('{')) }],
