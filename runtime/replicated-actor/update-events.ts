@@ -1,7 +1,7 @@
 /**
  * The events that bring a committed state to a member's actors. Each is a copy of the event that the
- * leader's actor processed last, so that inspectors show the cause of a change on every member. The log
- * has only its type, because a payload can hold a secret that the machine does not store.
+ * leader's actor processed last, so that inspectors show the cause of a change on every member.
+ * The log has only its type, because a payload can hold a secret that the machine does not store.
  */
 import type { AnyEventObject } from 'xstate';
 import type { Cause } from '../../protocol/cluster/replicated-actor.ts';
