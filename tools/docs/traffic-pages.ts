@@ -1,7 +1,11 @@
 /** Generates the manual's traffic tables from the file of results. */
 import { averageRetimingChange } from '../bench/control/corridor-results.ts';
 import { type Conditions, readResults } from '../bench/control/results.ts';
-import type { TableName } from '../bench/control/table-list.ts';
+import {
+  STREET_TABLE_NAMES,
+  type StreetTableName,
+  type TableName,
+} from '../bench/control/table-list.ts';
 import { TABLE_FORMATS } from '../bench/control/table-text.ts';
 
 const readRows = (name: TableName) => readResults().rows.filter(({ table }) => table === name);
@@ -32,7 +36,20 @@ const describeRetimingGain = (): string => {
   return `On the streets that count among the [corridors](#corridors), including those that keep their timing, the delay ${percent > 0 ? 'rises' : 'falls'} by ${Math.abs(percent).toFixed(1)} % on average.`;
 };
 
+const STREET_TITLES: Record<StreetTableName, string> = {
+  'streets-zones': 'Adaptive control with the file’s detectors',
+  'streets-loops': 'Adaptive control with advance loops',
+  'streets-off-peak': 'Adaptive control at 60 % of the peak',
+  'streets-retimed': 'The timing of `greenwave retime`',
+};
+
+const generateStreetTables = (): string =>
+  STREET_TABLE_NAMES.filter((name) => readRows(name).length > 0)
+    .map((name) => `#### ${STREET_TITLES[name]}\n\n${generateTable(name)()}`)
+    .join('\n\n') || 'These tables have not been measured yet.';
+
 export const TRAFFIC_SECTIONS = {
+  trafficStreets: generateStreetTables,
   trafficConditions: describeConditions,
   trafficCorridors: generateTable('corridors'),
   trafficAdvanceLoops: generateTable('advance-loops'),

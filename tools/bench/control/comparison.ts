@@ -1,5 +1,6 @@
 /** Pairs each row of the results with its baseline, seed by seed. */
 import {
+  computeMean,
   type Estimate,
   estimateChangePercent,
   estimateDifference,
@@ -47,6 +48,9 @@ export const valuesOf = (row: Row, figure: Figure): readonly number[] => row.fig
 
 export const estimateChange = ({ before, after }: Comparison, figure: Figure): Estimate =>
   estimateChangePercent(valuesOf(before, figure), valuesOf(after, figure));
+
+export const computeMeanChange = (changes: readonly Comparison[], figure: Figure): number =>
+  computeMean(changes.map((one) => estimateChange(one, figure).mean));
 
 /** Whether the 95 % interval lies above `limit`. */
 export const isAbove = ({ mean, margin }: Estimate, limit = 0): boolean =>

@@ -7,7 +7,7 @@
  */
 import { computeMean } from '../../../studies/comparison/statistics.ts';
 import { type Comparison, compareRows, estimateChange, isBaseline } from './comparison.ts';
-import { CORRIDORS, type Corridor } from './networks.ts';
+import { CORRIDORS, type Corridor, GRID } from './networks.ts';
 import type { Row } from './results.ts';
 
 /** With fewer streets that are not overloaded, further ones must be listed. */
@@ -58,3 +58,10 @@ export const averageRetimingChange = (
   );
   return own.length > 0 && changes.length === own.length ? computeMean(changes) : undefined;
 };
+
+/** The comparisons of a street table that count towards its means: no grid, family or overloaded street. */
+export const selectCountedStreets = (changes: readonly Comparison[]): Comparison[] =>
+  changes.filter(
+    ({ network, before }) =>
+      network.kind === 'corridor' && network.name !== GRID.name && !before.unservedCounts,
+  );

@@ -2,6 +2,7 @@
  * The networks of the traffic tables. A held-out network was listed before the tuning that it judges,
  * and is run only for the published tables.
  */
+import { FAMILIES, type FamilyName } from './random-corridor.ts';
 
 interface Named {
   readonly name: string;
@@ -28,7 +29,13 @@ interface Scenario extends Named {
   readonly kind: 'public network' | 'map' | 'generated map';
 }
 
-export type Network = Corridor | Scenario;
+/** Each seed of a run gets another corridor of the family, so a result holds for the whole family. */
+export interface CorridorFamily extends Named {
+  readonly kind: 'corridor family';
+  readonly name: FamilyName;
+}
+
+export type Network = Corridor | CorridorFamily | Scenario;
 
 const TEMPE = 'field/tempe/UTDF.csv';
 const OTHER_FILES = 'field/capacity/utdf';
@@ -82,10 +89,53 @@ export const CORRIDORS = [
   defineCorridor('McClintock Drive', [51, 66, 525], HELD_OUT),
 ];
 
-/** The streets on which the leader's timing may be tuned. */
-export const SCREENED_CORRIDORS = CORRIDORS.filter(({ signals: [first = 0] }) =>
-  [51, 69, 105, 127, 213, 236].includes(first),
-);
+const selectCorridors = (...firstSignals: number[]): Corridor[] =>
+  CORRIDORS.filter(({ signals: [first = 0] }) => firstSignals.includes(first));
+
+const FAMILY_NAMES = Object.keys(FAMILIES) as FamilyName[];
+
+/** The networks on which the leader's timing, and control within a cycle, may be tuned. */
+export const SCREENED_NETWORKS = [
+  ...selectCorridors(51, 69, 105, 127, 213, 236).map(({ isHeldOut: _, ...street }) => street),
+  ...FAMILY_NAMES.map((name): CorridorFamily => ({ kind: 'corridor family', name })),
+];
+
+/** A held-out family begins with this corridor, so that tuning may use all earlier ones. */
+export const HELD_OUT_SEED_MIN = 100;
+
+/** These served to tune 0.11.0 or an earlier release. Those at 94 and 180 are overloaded. */
+const EARLIER_TUNING_STREETS = selectCorridors(94, 180, 17, 20, 24, 25, 33, 93, 99, 147);
+
+/** A ring of eight signals with counts and one cycle, and a neighbour. Four are on earlier streets. */
+export const GRID = defineCorridor('Grid at Rural Road', [49, 50, 521, 522, 64, 63, 76, 517, 33]);
+
+/**
+ * These have never served for tuning. All but the first were chosen from the file alone: busy
+ * triples of consecutive signals with counts and a common cycle that no table had, at 35 to 45 mph.
+ */
+const UNTUNED_STREETS = [
+  ...selectCorridors(203),
+  defineCorridor('Southern Avenue', [123, 124, 125]),
+  defineCorridor('Broadway Road', [87, 88, 89]),
+  defineCorridor('McClintock Drive', [12, 19, 42]),
+  defineCorridor('University Drive', [43, 44, 45]),
+];
+
+/** The networks of the street tables. */
+export const JUDGED_NETWORKS: readonly Network[] = [
+  ...SCREENED_NETWORKS.filter(({ kind }) => kind === 'corridor'),
+  ...[
+    ...EARLIER_TUNING_STREETS,
+    ...UNTUNED_STREETS,
+    GRID,
+    ...SCREENED_NETWORKS.filter(({ kind }) => kind === 'corridor family'),
+  ].map((network) => ({ ...network, ...HELD_OUT })),
+];
+
+export const describeTuning = ({ name, isHeldOut }: Network): string => {
+  if (!isHeldOut) return 'Yes';
+  return [...EARLIER_TUNING_STREETS, GRID].some((one) => one.name === name) ? 'Earlier' : 'No';
+};
 
 /** The held-out corridors, and the first five of the others that serve their counts. */
 export const ADVANCE_LOOP_CORRIDORS = CORRIDORS.filter(

@@ -2,7 +2,7 @@
 
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { readSynchroInput } from '../../../formats/synchro/synchro-input.ts';
+import { parseSynchroInput, readSynchroInput } from '../../../formats/synchro/synchro-input.ts';
 import { retimeUtdf } from '../../../studies/retime-synchro/retime-utdf.ts';
 import {
   buildScenario,
@@ -10,7 +10,8 @@ import {
   writeScenario,
 } from '../../../studies/scenario/scenario.ts';
 import type { Variant } from './measure-run.ts';
-import type { Corridor, Network } from './networks.ts';
+import { type Corridor, type CorridorFamily, HELD_OUT_SEED_MIN, type Network } from './networks.ts';
+import { generateCorridor } from './random-corridor.ts';
 import { generateMap } from './random-map.ts';
 
 export interface Folders {
@@ -25,8 +26,20 @@ export const PRETIMED_DEMAND_S = 5400;
 export const readCorridor = ({ file, signals }: Corridor, data: string) =>
   readSynchroInput(resolve(data, file), signals.length > 0 ? { signals: signals.map(String) } : {});
 
-export const nameVariant = ({ isRetimed, demandPercent = 100 }: Variant): string =>
-  `${isRetimed ? 'retimed' : 'existing'}-${demandPercent}`;
+const generateInput = ({ name, isHeldOut }: CorridorFamily, seed: number) =>
+  parseSynchroInput(generateCorridor(name, (isHeldOut ? HELD_OUT_SEED_MIN : 0) + seed));
+
+/** `seed` selects the corridor of a family. */
+type ScenarioChoice = Variant & { readonly seed?: number };
+
+/** Runs share a scenario if its name is equal. */
+export const nameScenario = (
+  { name, kind }: Network,
+  { isRetimed, demandPercent = 100, seed }: ScenarioChoice,
+): string =>
+  [name, kind === 'corridor family' && seed, isRetimed && 'retimed', `at-${demandPercent}`]
+    .filter((part) => part !== false && part !== undefined)
+    .join('-');
 
 const scaleDemand = (scenario: CorridorScenario, share: number): CorridorScenario => ({
   ...scenario,
@@ -44,28 +57,29 @@ const scaleDemand = (scenario: CorridorScenario, share: number): CorridorScenari
 export const prepareScenario = async (
   network: Network,
   folders: Folders,
-  variant: Variant = {},
+  choice: ScenarioChoice = {},
 ): Promise<string> => {
-  const folder = join(folders.work, nameVariant(variant), network.name);
+  const folder = join(folders.work, 'scenarios', nameScenario(network, choice));
   await rm(folder, { recursive: true, force: true });
   await mkdir(folder, { recursive: true });
-  return writeFiles(network, folder, { ...variant, data: folders.data });
+  return writeFiles(network, folder, { ...choice, data: folders.data });
 };
 
 const writeFiles = async (
   network: Network,
   folder: string,
-  { data, isRetimed, demandPercent = 100 }: Variant & { data: string },
+  { data, isRetimed, demandPercent = 100, seed = 1 }: ScenarioChoice & { data: string },
 ): Promise<string> => {
   const { name, kind } = network;
-  if ('signals' in network) {
-    const input = await readCorridor(network, data);
+  if ('signals' in network || network.kind === 'corridor family') {
+    const input =
+      'signals' in network ? await readCorridor(network, data) : generateInput(network, seed);
     const { tables } = isRetimed ? retimeUtdf(input, { name }) : input;
     const fixedTime = kind === 'pretimed corridor';
     const scenario = await buildScenario(tables, {
       ids: input.ids,
       fixedTime,
-      pedestrians: network.pedestrians,
+      pedestrians: 'signals' in network ? network.pedestrians : undefined,
     });
     return writeScenario(folder, scaleDemand(scenario, demandPercent / 100), {
       durationS: fixedTime ? PRETIMED_DEMAND_S : undefined,

@@ -11,7 +11,7 @@ import { digestRunCode, digestScenario } from './digests.ts';
 import type { RunRequest } from './measure-run.ts';
 import type { Row } from './results.ts';
 import { listFigures } from './run-figures.ts';
-import { type Folders, nameVariant, prepareScenario } from './scenarios.ts';
+import { type Folders, nameScenario, prepareScenario } from './scenarios.ts';
 import type { Table, TableName } from './table-list.ts';
 
 export interface Measurement extends Folders, Omit<Table, 'seedCount'> {
@@ -29,29 +29,25 @@ export const measureStudyTable = async (
 ): Promise<Row[]> => {
   const { networks, controls, figures, seeds, durationS, jobs, memoise, perform } = measurement;
   const code = digestRunCode();
-  const prepared = await runInParallel(networks, 1, async (network) => {
-    const files = new Map<string, string>();
-    return runInParallel(Object.entries(controls), 1, async ([control, settings]) => {
-      const variant = nameVariant(settings);
-      const file = files.get(variant) ?? (await prepareScenario(network, measurement, settings));
-      files.set(variant, file);
-      const end = durationS && { endS: (await readScenario(file)).beginS + durationS };
-      const scenario = digestScenario(file);
-      const options = { ...settings.options, ...(end || {}) };
-      return { network, control, file, scenario, settings: { ...settings, options } };
-    });
-  });
-  const rows = prepared.flat();
+  const scenarios = new Map<string, Promise<string>>();
+  const rows = networks.flatMap((network) =>
+    Object.entries(controls).map(([control, settings]) => ({ network, control, settings })),
+  );
   const requests = rows.flatMap((row) => seeds.map((seed) => ({ ...row, seed })));
-  const runs = await runInParallel([...requests.entries()], jobs, ([index, request]) => {
-    const { network, control, file, scenario, settings, seed } = request;
-    // A street that `retime` keeps has the same scenario, and so shares the existing timing's runs.
+  const runs = await runInParallel([...requests.entries()], jobs, async ([index, request]) => {
+    const { network, control, settings, seed } = request;
+    const choice = { ...settings, seed };
+    const file = await scenarios.getOrInsertComputed(nameScenario(network, choice), () =>
+      prepareScenario(network, measurement, choice),
+    );
+    const end = durationS && { endS: (await readScenario(file)).beginS + durationS };
+    const options = { ...settings.options, ...(end || {}) };
     const build = settings.options.control === 'filed' ? code.baseline : code.nodes;
-    const inputs = [build, scenario, { options: settings.options }, seed];
+    // A street that `retime` keeps has the same scenario, and so shares the existing timing's runs.
+    const inputs = [build, digestScenario(file), { options }, seed];
     return memoise(JSON.stringify(inputs), async () => {
       const startedMs = performance.now();
-      const options = { ...settings.options, seed };
-      const run = await perform({ file, ...settings, options });
+      const run = await perform({ file, options: { ...options, seed } });
       const tookS = (performance.now() - startedMs) / 1000;
       console.error(
         `[${table} ${index + 1}/${requests.length}] ${network.name}, ${control}, seed ${seed}: ` +
@@ -64,7 +60,8 @@ export const measureStudyTable = async (
   return rows.map(({ network, control, settings }, k) => {
     const own = runsOf(k);
     const baseline = runsOf(rows.findIndex((row) => row.network === network));
-    const unserved = settings.options.control === 'filed' ? findUnservedCounts(own) : [];
+    const hasCounts = settings.options.control === 'filed' && network.kind !== 'corridor family';
+    const unserved = hasCounts ? findUnservedCounts(own) : [];
     return {
       table,
       network: network.name,

@@ -10,6 +10,7 @@ import {
   ADVANCE_LOOP_CORRIDORS,
   CORRIDORS,
   GENERATED_MAPS,
+  JUDGED_NETWORKS,
   MAPS,
   type Network,
   PRETIMED_CORRIDORS,
@@ -107,7 +108,55 @@ export const STUDY_TABLES = {
   },
 } satisfies Record<string, Table>;
 
+/** The leader gets 15 minutes of counts, and the signals five more to get in step. */
+export const JUDGED_PERIOD = { warmUpS: 1200, endS: 2400 };
+
+export const JUDGED_RISKS = [
+  'strandedTurns',
+  'caughtChanges',
+  'signalCollisions',
+  'dilemmaDrivers',
+] as const;
+
+export const JUDGED_FIGURES = ['delayS', 'stops', ...JUDGED_RISKS] as const;
+
+/** Both sides have the candidate's demand. */
+export const pairWithExisting = (
+  { options, ...variant }: Control,
+  period = JUDGED_PERIOD,
+): Table['controls'] => {
+  const { isRetimed: _, ...demand } = variant;
+  return {
+    Existing: { ...demand, options: { ...EXISTING.options, ...period } },
+    [variant.isRetimed ? 'Retimed' : 'Adaptive']: {
+      ...variant,
+      options: { ...options, ...period },
+    },
+  };
+};
+
+const defineStreetTable = (candidate: Control): Table => ({
+  networks: JUDGED_NETWORKS,
+  controls: pairWithExisting(candidate),
+  seedCount: 5,
+  figures: [...JUDGED_FIGURES, 'teleports'],
+});
+
+/** Each compares one control with the existing timing, on the same streets, grid and families. */
+export const STREET_TABLES = {
+  'streets-zones': defineStreetTable(asInstalled()),
+  'streets-loops': defineStreetTable(asInstalled({ sensing: 'existing+advance' })),
+  'streets-off-peak': defineStreetTable({ ...asInstalled(), demandPercent: 60 }),
+  'streets-retimed': defineStreetTable({ ...EXISTING, isRetimed: true }),
+};
+
+export type StreetTableName = keyof typeof STREET_TABLES;
+
+export const STREET_TABLE_NAMES = Object.keys(STREET_TABLES) as StreetTableName[];
+
+export const SIMULATED_TABLES = { ...STUDY_TABLES, ...STREET_TABLES };
+
 /** This table runs no nodes. `synchro-retiming.ts` measures it. */
 export const SYNCHRO_TABLE = 'synchro-retiming';
 
-export type TableName = keyof typeof STUDY_TABLES | typeof SYNCHRO_TABLE;
+export type TableName = keyof typeof SIMULATED_TABLES | typeof SYNCHRO_TABLE;

@@ -18,6 +18,7 @@ import { formatChangePercent, formatEstimate, formatNumber, formatTable } from '
 import {
   type Comparison,
   compareRows,
+  computeMeanChange,
   countJams,
   estimateChange,
   falls,
@@ -26,11 +27,13 @@ import {
   rises,
   valuesOf,
 } from './comparison.ts';
-import { compareControls, compareCounted } from './corridor-results.ts';
+import { compareControls, compareCounted, selectCountedStreets } from './corridor-results.ts';
 import {
   ADVANCE_LOOP_CORRIDORS,
   CORRIDORS,
+  describeTuning,
   GENERATED_MAPS,
+  JUDGED_NETWORKS,
   MAPS,
   type Network,
   PRETIMED_CORRIDORS,
@@ -147,9 +150,6 @@ const summariseSecond = (
       `and rises significantly on ${count(changes, rises, 'delayS')}.`,
   ];
 };
-
-const computeMeanChange = (changes: readonly Comparison[], figure: Figure): number =>
-  computeMean(changes.map((one) => estimateChange(one, figure).mean));
 
 const formatMeanChange = (changes: readonly Comparison[], figure: Figure): string =>
   `${formatNumber(computeMeanChange(changes, figure), 0, '+')} %`;
@@ -287,6 +287,34 @@ const formatAdvanceLoops: Format = (rows) => {
   ].join('\n\n');
 };
 
+const formatStreets: Format = (rows) => {
+  const changes = listChanges(rows, JUDGED_NETWORKS);
+  const counted = selectCountedStreets(changes);
+  const heldOut = counted.filter(({ network }) => network.isHeldOut);
+  const summarise = (some: readonly Comparison[], kind: string) =>
+    some.length > 0
+      ? `On the ${some.length} ${kind}, delay changes by ${formatMeanChange(some, 'delayS')} and stops by ${formatMeanChange(some, 'stops')} on average.`
+      : [];
+  return `${tabulate(changes, {
+    Network: ({ network, before }) =>
+      network.name + (before.unservedCounts ? ', **overloaded**' : ''),
+    'Served for tuning': ({ network }) => describeTuning(network),
+    'Existing delay (s)': baselineMean('delayS', 1),
+    Delay: change('delayS'),
+    Stops: change('stops'),
+    'Stranded turns': bothMeans('strandedTurns', 1),
+    'Changes that catch a turn': bothMeans('caughtChanges', 1),
+    'Collisions at signals': bothMeans('signalCollisions', 1),
+    'Drivers in the dilemma zone': bothMeans('dilemmaDrivers', 1),
+  })}\n\n${[
+    summarise(counted, 'streets that are not overloaded'),
+    summarise(heldOut, 'held-out ones among them'),
+    describeJams(rows),
+  ]
+    .flat()
+    .join('\n')}`;
+};
+
 const formatFailures: Format = (rows) =>
   `${tabulate(compareRows(rows, CORRIDORS), {
     Corridor: (one) => (isBaseline(one) ? formatName(one.network) : ''),
@@ -371,6 +399,10 @@ const formatSynchroRetiming: Format = (rows) =>
 
 /** In the order of measurement. */
 export const TABLE_FORMATS: Readonly<Record<TableName, Format>> = {
+  'streets-zones': formatStreets,
+  'streets-retimed': formatStreets,
+  'streets-loops': formatStreets,
+  'streets-off-peak': formatStreets,
   corridors: formatCorridors,
   'advance-loops': formatAdvanceLoops,
   failures: formatFailures,

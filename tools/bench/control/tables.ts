@@ -18,27 +18,29 @@ import { compareWithRelease, readReleasedRows } from './release-comparison.ts';
 import { RESULTS_FILE, type Row, readResults, replaceTables, writeResults } from './results.ts';
 import { measureStudyTable } from './study-tables.ts';
 import { measureRetiming, SYNCHRO_SEED_COUNT } from './synchro-retiming.ts';
-import { STUDY_TABLES, SYNCHRO_TABLE, type TableName } from './table-list.ts';
+import { SIMULATED_TABLES, SYNCHRO_TABLE, type TableName } from './table-list.ts';
 import { TABLE_FORMATS } from './table-text.ts';
 import { listMissedTargets } from './targets.ts';
 
 const TABLE_NAMES = Object.keys(TABLE_FORMATS) as TableName[];
-const TUNING_NETWORKS = [...Object.values(STUDY_TABLES), { networks: RETIMED_CORRIDORS }]
+const NETWORK_NAMES = [...Object.values(SIMULATED_TABLES), { networks: RETIMED_CORRIDORS }]
   .flatMap(({ networks }): readonly Network[] => networks)
-  .flatMap(({ name, isHeldOut }) => (isHeldOut ? [] : name));
+  .map(({ name }) => name);
 
 const command = new Command('tables')
   .description(
     'Measures the traffic tables in SUMO. Any option but --jobs and --tables makes the measurement a trial, ' +
-      'which omits the held-out networks and writes no results.',
+      'which writes no results, and omits the held-out networks unless --only names them. ' +
+      'Finished runs are kept, so an interrupted measurement resumes.',
   )
   .argument('<data>', 'the folder that GREENWAVE_TEST_DATA names')
   .argument('<work>', 'a folder that keeps scenarios and finished runs')
   .addOption(new Option('--tables <names...>', 'measure only these').choices(TABLE_NAMES))
   .addOption(
-    new Option('--only <networks...>', 'run only these').choices([...new Set(TUNING_NETWORKS)]),
+    new Option('--only <networks...>', 'run only these').choices([...new Set(NETWORK_NAMES)]),
   )
   .option('--seeds <count>', 'number of seeds', integerInRange(1, 100))
+  .option('--first-seed <seed>', 'repeat a result on fresh seeds', integerInRange(1, 1000))
   .option('--duration <seconds>', `run only this long, except in ${SYNCHRO_TABLE}`, parseSeconds)
   .addOption(jobsOption())
   .parse();
@@ -50,6 +52,7 @@ const {
   tables?: TableName[];
   only?: string[];
   seeds?: number;
+  firstSeed?: number;
   duration?: number;
   jobs: number;
 }>();
@@ -61,10 +64,11 @@ const pool = new WorkerPool<RunRequest, StudyFigures>(
   fileURLToPath(new URL('run-worker.ts', import.meta.url)),
 );
 
-const listSeeds = (count: number) => Array.from({ length: trial.seeds ?? count }, (_, k) => k + 1);
+const listSeeds = (count: number) =>
+  Array.from({ length: trial.seeds ?? count }, (_, k) => k + (trial.firstSeed ?? 1));
 
 const isSelected = ({ name, isHeldOut }: Network): boolean =>
-  !isTrial || (!isHeldOut && (trial.only?.includes(name) ?? true));
+  !isTrial || (trial.only?.includes(name) ?? !isHeldOut);
 
 const measureTable = async (name: TableName): Promise<Row[]> => {
   if (name === SYNCHRO_TABLE) {
@@ -79,7 +83,7 @@ const measureTable = async (name: TableName): Promise<Row[]> => {
     });
     return rows.flat();
   }
-  const { networks, seedCount, ...table } = STUDY_TABLES[name];
+  const { networks, seedCount, ...table } = SIMULATED_TABLES[name];
   return measureStudyTable(name, {
     ...table,
     data,
@@ -93,7 +97,7 @@ const measureTable = async (name: TableName): Promise<Row[]> => {
   });
 };
 
-const released = trial.duration === undefined ? readReleasedRows() : [];
+const released = trial.duration === undefined && !trial.firstSeed ? readReleasedRows() : [];
 const rows: Row[] = [];
 try {
   for (const name of tables) {
