@@ -7,15 +7,13 @@ import type { NatsOptions } from '../../gateways/city/client/connection.ts';
 import { listCalls } from '../../protocol/district/log/calls.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { completeObstacle } from '../../protocol/district/status/obstacle.ts';
-import type { DistrictSession } from '../../runtime/district/operator/district-session.ts';
-import { activeOrders, type OrderSpec } from '../../runtime/district/operator/order-commands.ts';
+import { activeOrders } from '../../runtime/district/operator/order-commands.ts';
 import {
-  computeOrderDuration,
-  computeOrderExpiry,
-  type LocalDeadline,
-  measureClockOffsetMs,
-} from '../../runtime/district/operator/order-expiry.ts';
-import { submitOrder } from '../../runtime/district/operator/order-submission.ts';
+  formatOrderEffect,
+  formatOrderInForce,
+} from '../../runtime/district/operator/order-effect-text.ts';
+import type { LocalDeadline } from '../../runtime/district/operator/order-expiry.ts';
+import { prepareOrder } from '../../runtime/district/operator/order-submission.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import { ClusterCommand } from '../options/cluster-command.ts';
 import { auditOptions, readDistrictState, runInDistrict } from '../options/district-connection.ts';
@@ -25,12 +23,7 @@ import { warn } from '../options/operator-command.ts';
 import { operatorOptions } from '../options/options.ts';
 import { parseOrderArguments } from '../options/order-arguments.ts';
 import { parseDurationWithUnit, parseEndTime } from '../options/order-expiry.ts';
-import {
-  formatOrderCommit,
-  formatOrderEffect,
-  formatOrderInForce,
-  formatOrderList,
-} from '../output/order-text.ts';
+import { formatOrderCommit, formatOrderList } from '../output/order-text.ts';
 
 interface Options extends KeyOptions, Partial<NatsOptions> {
   readonly all?: true;
@@ -138,7 +131,7 @@ export const orderCommand: ClusterCommand = new ClusterCommand('order', { tolera
     const { result: orders, finish } = await runInDistrict(district, options, {
       file,
       about: intersection === undefined ? district.intersections.map(({ id }) => id) : named,
-      prepare: prepareOrder(district, { ...target, spec }, options),
+      prepare: prepareOrder(district, { ...target, spec }, { ...options, onWarning: warn }),
       committed: (results) => formatOrderCommit(results, district),
       settled: (results, id) =>
         results.filter((one) => one.intersection === id).map(formatOrderEffect)[0],
@@ -182,24 +175,4 @@ const listOrders = async (
     { orders: [], ...Object.fromEntries(filled) },
     formatOrderList(list, district.timeZone),
   );
-};
-
-const prepareOrder = (
-  district: District,
-  request: { readonly intersection?: string; readonly spec: OrderSpec },
-  options: Options,
-) => {
-  const forMs = computeOrderDuration(request.spec, district, options);
-  const computedAt = performance.now();
-  return async (session: DistrictSession) => {
-    if (forMs === undefined) return submitOrder(session, { ...request, expiry: undefined });
-    const offsetMs = await measureClockOffsetMs(session);
-    // A time of day has come closer while the command was connecting.
-    const leftMs = options.until
-      ? Math.max(0, Math.ceil(forMs - (performance.now() - computedAt)))
-      : forMs;
-    const { expiry, warning } = computeOrderExpiry(leftMs, offsetMs, options);
-    if (warning !== undefined) warn(warning);
-    return submitOrder(session, { ...request, expiry });
-  };
 };

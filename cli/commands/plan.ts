@@ -18,17 +18,18 @@ import {
   findUnconfirmed,
   type PlanResult,
 } from '../../runtime/district/operator/plan-adoption.ts';
-import { commitProposal, releasePlan } from '../../runtime/district/operator/plan-change.ts';
+import {
+  adoptNamedPlan,
+  commitProposal,
+  releasePlan,
+} from '../../runtime/district/operator/plan-change.ts';
 import { listDifferences } from '../../runtime/district/operator/plan-differences.ts';
 import { isDistrictFile, readPlanFile } from '../../runtime/district/operator/plan-file.ts';
 import {
-  createPlanError,
   differsFromFile,
   type PlanProposal,
   proposeFilePlans,
   proposePlanChange,
-  requireNamedPlan,
-  restrictToRoster,
 } from '../../runtime/district/operator/plan-proposal.ts';
 import { problemsError } from '../../runtime/files/json-text.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
@@ -329,8 +330,7 @@ const runNamedPlan = async (id: string, request: Request): Promise<void> => {
         warn(
           `the agreed plan ${id} differs from that of the district file; --apply --dry-run lists how`,
         );
-      const plan = restrictToRoster(requireNamedPlan(source, id), source.state);
-      return adoptPlan(session, { plan, ...readForS(request) }, createPlanError(plan));
+      return adoptNamedPlan(session, district, { id, ...readForS(request) });
     },
   });
   finishChange(completion);

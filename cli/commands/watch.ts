@@ -1,20 +1,30 @@
 /**
- * `greenwave watch`: shows a running district in the web UI. The command is a read-only observer
- * that streams the messages it receives to the browser, together with the journals of the nodes on
- * this host. It does not vote or become a cluster member.
+ * `greenwave watch`: shows a running district in the web UI. The command is an observer that
+ * streams the messages it receives to the browser, together with the journals of the nodes on this
+ * host. It does not vote or become a cluster member. With `--operate`, it also signs the commands
+ * of the page with its key, which never reaches the browser.
  */
 
 import { styleText } from 'node:util';
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { watchDistrict } from '../../runtime/district/operator/watch-district.ts';
+import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { generateToken } from '../../runtime/http/local-user.ts';
 import { createLivePrinter, journalNotice, printError } from '../../runtime/io/live-output.ts';
 import { waitForStopSignal } from '../../runtime/io/process-io.ts';
-import { type KeyOptions, loadAndWatchKeyring } from '../../runtime/keys/keyring.ts';
+import {
+  assertOperator,
+  type KeyOptions,
+  loadAndWatchKeyring,
+} from '../../runtime/keys/keyring.ts';
 import type { NetworkOptions } from '../../runtime/network-options.ts';
+import { createDistrictService } from '../../visualizer/server/district-service.ts';
 import { followLocalJournals } from '../../visualizer/server/local-journals.ts';
+import { describeOperator } from '../../visualizer/server/operator-identity.ts';
 import { servePage } from '../../visualizer/server/page-server.ts';
-import { PageStream } from '../../visualizer/server/page-stream.ts';
+import { type DistrictService, PageStream } from '../../visualizer/server/page-stream.ts';
 import { ClusterCommand } from '../options/cluster-command.ts';
+import { byOption, findUserName } from '../options/district-connection.ts';
 import { USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
 import {
   insecureOption,
@@ -24,6 +34,8 @@ import {
 } from '../options/options.ts';
 
 interface Options extends KeyOptions, NetworkOptions {
+  readonly operate?: true;
+  readonly by?: string;
   readonly pagePort?: number;
   readonly json?: true;
 }
@@ -33,6 +45,8 @@ export const watchCommand: ClusterCommand = new ClusterCommand('watch')
   .addOptions(networkOptions())
   .addOption(keyFileOption())
   .addOption(insecureOption())
+  .option('--operate', 'let the web UI give the commands that the key permits')
+  .addOption(byOption())
   .option(
     '--page-port <number>',
     'port of the web UI (default: the first free port)',
@@ -46,6 +60,8 @@ export const watchCommand: ClusterCommand = new ClusterCommand('watch')
         'and the stages and alarms that nodes report. For the nodes that you run on this ' +
         'host, it also shows the live machines, lamps and messages. `--json` prints only what ' +
         'the observer receives.',
+      'Without `--operate`, the web UI is read-only. With it, whoever has the printed address ' +
+        'can use the key on this host until the command stops.',
     ],
     examples: [
       {
@@ -53,17 +69,36 @@ export const watchCommand: ClusterCommand = new ClusterCommand('watch')
         run: 'greenwave watch',
         isEndless: true,
       },
+      {
+        does: 'Operate it from the web UI',
+        run: 'greenwave watch --operate',
+        isEndless: true,
+      },
     ],
     exits: { 0: 'stopped by a signal', 2: USAGE_OR_DISTRICT_ERROR },
   })
   .action(async (file: string | undefined, options: Options) => {
+    const { operate, by: user = findUserName() } = options;
+    if (options.by !== undefined && !operate)
+      throw new OperatorError('--by can only be used with --operate');
     const print = createLivePrinter(options.json && journalNotice(() => 'watch'));
     const log = options.json ? printError : print;
     const stopped = waitForStopSignal();
     const district = await Promise.race([watchCommand.selectDistrict(file), stopped]);
     if (!district) process.exit();
-    const stream = new PageStream(district, 'greenwave watch sends no commands');
-    const server = await servePage(stream, { port: options.pagePort });
+    const keyring = loadAndWatchKeyring(district.name, options.interface, options, log);
+    if (operate) assertOperator(keyring, options);
+    const control = operate && {
+      token: generateToken(),
+      readOperator: () => describeOperator(user, keyring),
+    };
+    const service = Promise.withResolvers<DistrictService>();
+    const stream = new PageStream(
+      district,
+      control ?? 'greenwave watch sends no commands without --operate',
+      () => service.promise,
+    );
+    const server = await servePage(stream, { port: options.pagePort, ...control });
     const journals = followLocalJournals(district, stream);
     const write = (line: JournalLine) => {
       if (options.json) print(JSON.stringify(line));
@@ -71,8 +106,15 @@ export const watchCommand: ClusterCommand = new ClusterCommand('watch')
     };
     try {
       log(`Web UI: ${styleText('underline', server.url)} (press Ctrl-C to stop)`);
-      const keyring = loadAndWatchKeyring(district.name, options.interface, options, log);
-      await watchDistrict(district, { ...options, keyring, write, stopped });
+      await watchDistrict(district, {
+        ...options,
+        keyring,
+        user,
+        needsHistory: true,
+        write,
+        stopped,
+        onJoined: (observer) => service.resolve(createDistrictService({ district, observer })),
+      });
     } finally {
       journals.close();
       server.close();

@@ -11,10 +11,7 @@ import {
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { Obstacle } from '../../protocol/district/status/obstacle.ts';
 import { isForcing } from '../../runtime/district/operator/order-commands.ts';
-import type {
-  OrderResult,
-  PendingReason,
-} from '../../runtime/district/operator/order-submission.ts';
+import type { OrderResult } from '../../runtime/district/operator/order-submission.ts';
 import { formatDuration } from '../../runtime/durations.ts';
 import { formatCalls, formatObstacles } from './obstacle-text.ts';
 import { formatExpiry, formatOrdersTable } from './orders-table.ts';
@@ -38,24 +35,6 @@ export const formatOrderList = (
     ...formatCalls(calls),
     ...formatObstacles(obstacles),
   ].join('\n');
-
-const PENDING_TEXTS: Readonly<Record<PendingReason, (intersection: string) => string>> = {
-  absent: (id) => `a node of ${id} is absent. The command takes effect when the node returns`,
-  silent: (id) => `${id} has not confirmed it, and may not have received it; check it on site`,
-  waiting: (id) => `${id} follows the command once its wait at start-up has ended`,
-  lamps: () => 'the lamps do not show it yet',
-  suspended: () => 'a timed order has suspended it, and it returns when that order expires',
-  ended: () => 'it expired or was replaced before the lamps showed it',
-  store: () => 'the lamps show it now',
-};
-
-const describeUnstored = ({ intersection, unstoredAt }: OrderResult): string =>
-  unstoredAt === undefined
-    ? ''
-    : `. It is not in the store of ${unstoredAt.join(', ')}, so after a power cut ${intersection} ` +
-      'could show green until it reaches its district. Free up space or repair that disk: the ' +
-      'node then stores the override, and its alarm storeFailed ends. If it has no such alarm, ' +
-      'restart it with --data on a persistent disk';
 
 const isEnd = (result: OrderResult): boolean =>
   result.order === 'normal' || (isForcing(result) && result.on === undefined);
@@ -87,19 +66,3 @@ export const formatOrderCommit = (
     ]),
   ].join('\n');
 };
-
-export const formatOrderEffect = (result: OrderResult): string => {
-  const { intersection, outcome, knownMs, lampsMs, reason = 'silent' } = result;
-  if (outcome === 'pending') {
-    const label = reason === 'ended' ? 'Not shown' : 'Pending';
-    return `${intersection}: ${label}: ${PENDING_TEXTS[reason](intersection)}${describeUnstored(result)}`;
-  }
-  return isForcing(result) || result.order === 'fixed'
-    ? `${intersection}: received after ${formatDuration(knownMs ?? 0)}`
-    : `${intersection}: shown after ${formatDuration(lampsMs ?? 0)}`;
-};
-
-export const formatOrderInForce = (results: readonly OrderResult[]): string | undefined =>
-  results.some(({ outcome, reason }) => outcome === 'pending' && reason !== 'ended')
-    ? 'The command stays in force, and takes effect as soon as nothing stands in its way.'
-    : undefined;

@@ -18,8 +18,10 @@ import { HAS_SIGNALS, WITHOUT_CTRL_C } from '../../runtime/io/child-processes.ts
 import { createLivePrinter, journalNotice } from '../../runtime/io/live-output.ts';
 import { onStopSignal, startGreenwave } from '../../runtime/io/process-io.ts';
 import { releaseChild } from '../../runtime/io/supervision.ts';
+import { loadKeyring } from '../../runtime/keys/keyring.ts';
+import { describeOperator } from '../../visualizer/server/operator-identity.ts';
 import { startWebUi } from '../../visualizer/server/page-server.ts';
-import { PageStream } from '../../visualizer/server/page-stream.ts';
+import { type DistrictService, PageStream } from '../../visualizer/server/page-stream.ts';
 import {
   type ChildExit,
   captureStderr,
@@ -123,6 +125,7 @@ export class Supervisor {
     });
     const start = (node: string) => this.#startNode(node);
     this.#restartPolicy = new RestartPolicy({ after: options.restart, start, ...hostTimers });
+    const user = 'web UI';
     const act = createActionHandler({
       nodes: new Set(nodes),
       running: (node) => this.#children.get(node),
@@ -131,13 +134,23 @@ export class Supervisor {
       preempt: async (route, forS) => {
         // Imported on demand, because the preemption module loads every state machine of a node.
         const { preemptRoute } = await import('../../runtime/district/operator/preemption.ts');
-        return preemptRoute(district, { ...options, user: 'web UI' }, { route, forS });
+        return preemptRoute(district, { ...options, user }, { route, forS });
       },
       network: this.#network,
       demand: this.#traffic?.demand,
     });
     const can = this.#traffic?.demand ? [...PROCESS_ACTIONS, 'demand' as const] : PROCESS_ACTIONS;
-    this.#stream = new PageStream(district, { token: this.#token, can, act });
+    const keyring = loadKeyring(district.name, options.interface, options);
+    const readOperator = () => describeOperator(user, keyring);
+    let service: Promise<DistrictService> | undefined;
+    const loadService = () => {
+      service ??= import('./page-service.ts').then(({ openPageService }) =>
+        openPageService(district, { ...options, keyring, user }, this.#stop.promise),
+      );
+      return service;
+    };
+    const control = { token: this.#token, actions: { can, act }, readOperator };
+    this.#stream = new PageStream(district, control, loadService);
     this.#data = options.data ?? mkdtempSync(join(tmpdir(), 'greenwave-'));
   }
 

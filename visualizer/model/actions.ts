@@ -2,9 +2,10 @@
  * The actions that the web UI can perform on a district. In-browser simulations and live districts
  * share this list, and each data source declares which actions it supports.
  */
+import type { TObject } from 'typebox';
 import { type Static, Type } from '../../protocol/schema.ts';
 
-const nameSchema = Type.String({ minLength: 1, maxLength: 200 });
+export const nameSchema = Type.String({ minLength: 1, maxLength: 200 });
 const node = { node: nameSchema };
 const ratioSchema = Type.Number({ minimum: 0, maximum: 0.9 });
 
@@ -59,13 +60,17 @@ type ActionTable = typeof actionTable;
 export type ActionKind = keyof ActionTable;
 export type Action = { [K in ActionKind]: { kind: K } & Static<ActionTable[K]> }[ActionKind];
 
-export const actionSchema = Type.Unsafe<Action>(
-  Type.Union(
-    Object.entries(actionTable).map(([kind, schema]) =>
-      Type.Object(
-        { kind: Type.Literal(kind), ...schema.properties },
-        { additionalProperties: false },
+/** Creates the schema of a request that has one of these kinds, and exactly the fields of that kind. */
+export const createRequestSchema = <T>(kinds: readonly (readonly [string, TObject])[]) =>
+  Type.Unsafe<T>(
+    Type.Union(
+      kinds.map(([kind, schema]) =>
+        Type.Object(
+          { kind: Type.Literal(kind), ...schema.properties },
+          { additionalProperties: false },
+        ),
       ),
     ),
-  ),
-);
+  );
+
+export const actionSchema = createRequestSchema<Action>(Object.entries(actionTable));

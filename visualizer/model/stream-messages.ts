@@ -1,10 +1,12 @@
 /**
  * The WebSocket protocol between the web UI and its server, with one JSON object per message. The
- * server sends the journal. The client sends actions, each with the token that `greenwave up`
- * printed, and requests for the definitions and contexts of machines.
+ * server sends the journal. The client sends actions and operations, each with the token of the
+ * printed address. It also sends queries, and requests for the definitions and contexts of machines.
  */
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import type { Action, ActionKind } from './actions.ts';
+import type { Operation, Operator, Outcome } from './operations.ts';
+import type { Query } from './queries.ts';
 import type { JournalSnapshot } from './snapshot.ts';
 
 /** URL path of the WebSocket endpoint. */
@@ -14,6 +16,8 @@ export const STREAM_PATH = '/stream';
  * one action.
  */
 export const CLIENT_MESSAGE_BYTES_MAX = 16_384;
+/** Maximum number of unanswered queries of one client. */
+export const OPEN_QUERIES_MAX = 4;
 
 export type ServerMessage =
   /** The first message: a snapshot of the journal so far, and the supported actions. */
@@ -23,12 +27,24 @@ export type ServerMessage =
       readonly can: readonly ActionKind[];
       /** If set, actions are disabled and this text gives the reason. */
       readonly readOnly?: string;
+      /** Set if the server answers queries. */
+      readonly hasService?: true;
+      /** Set if the server takes operations. */
+      readonly operator?: Operator;
       /** The number of retained lines, which follow in `backlog` messages. */
       readonly backlogCount: number;
     }
   /** New `lines` may arrive between two batches of the `backlog`, which precedes them all. */
   | { readonly kind: 'backlog' | 'lines'; readonly lines: readonly JournalLine[] }
   | { readonly kind: 'acted'; readonly ticket: number; readonly problem?: string }
+  | {
+      readonly kind: 'answer';
+      readonly ticket: number;
+      readonly answer?: unknown;
+      readonly problem?: string;
+    }
+  /** The progress of an operation. It is sent until the operation has ended. */
+  | { readonly kind: 'outcome'; readonly ticket: number; readonly outcome: Outcome }
   /** The response to a `ContextRequest`. It has neither field if the machine is not running. */
   | {
       readonly kind: 'context';
@@ -44,7 +60,22 @@ export type ServerMessage =
       readonly problem?: string;
     };
 
-export type ClientMessage = ActionRequest | ContextRequest | DefinitionsRequest;
+export type ClientMessage =
+  ActionRequest | ContextRequest | DefinitionsRequest | QueryRequest | OperationRequest;
+
+export interface QueryRequest {
+  readonly kind: 'query';
+  readonly ticket: number;
+  readonly query: Query;
+}
+
+export interface OperationRequest {
+  readonly kind: 'operate';
+  readonly ticket: number;
+  readonly token: string;
+  readonly operation: Operation;
+  readonly reason: string;
+}
 
 export interface DefinitionsRequest {
   readonly kind: 'readDefinitions';

@@ -9,7 +9,8 @@
  */
 
 import { setImmediate } from 'node:timers/promises';
-import type { RawData, WebSocket } from 'ws';
+import type { WebSocket } from 'ws';
+import { AUDIT_REASON_CHARS_MAX } from '../../protocol/cluster/audit.ts';
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { parseValidJson } from '../../protocol/json.ts';
@@ -21,13 +22,24 @@ import { CLOSE_POLICY_VIOLATION, WebSocketClients } from '../../runtime/http/web
 import { type Action, type ActionKind, actionSchema } from '../model/actions.ts';
 import { extractStreets } from '../model/district-view.ts';
 import { History, RETENTION_MS } from '../model/history.ts';
+import {
+  type Operation,
+  type OperationOptions,
+  type Operator,
+  type Outcome,
+  operationSchema,
+} from '../model/operations.ts';
+import { type Query, querySchema } from '../model/queries.ts';
 import type { JournalSnapshot } from '../model/snapshot.ts';
-import type {
-  ActionRequest,
-  ClientMessage,
-  ContextRequest,
-  DefinitionsRequest,
-  ServerMessage,
+import {
+  type ActionRequest,
+  type ClientMessage,
+  type ContextRequest,
+  type DefinitionsRequest,
+  OPEN_QUERIES_MAX,
+  type OperationRequest,
+  type QueryRequest,
+  type ServerMessage,
 } from '../model/stream-messages.ts';
 import { MachineReader, type SocketLookup } from './machine-reader.ts';
 
@@ -35,14 +47,30 @@ import { MachineReader, type SocketLookup } from './machine-reader.ts';
 const BATCH_INTERVAL_MS = 40;
 /** Maximum number of journal lines per message. */
 const BATCH_LINES = 2_000;
-/** Maximum number of actions and requests that a client may send per second. */
+/** Maximum number of requests that a client may send per second, not counting queries. */
 const ACTIONS_PER_SECOND_MAX = 10;
+/** Maximum number of unfinished operations of all clients. */
+const OPEN_OPERATIONS_MAX = 32;
+
+const NO_SERVICE = 'this command has no connection to the district';
+const INVALID_TOKEN = 'missing or invalid token: open the URL that the command printed';
 
 export interface ActionControl {
   readonly token: string;
-  readonly can: readonly ActionKind[];
-  /** Performs an action. Throws an error with the reason if the action fails. */
-  readonly act: (action: Action) => void | Promise<void>;
+  /** Only the supervisor of a demonstration has these. A real district takes no injected fault. */
+  readonly actions?: {
+    readonly can: readonly ActionKind[];
+    /** Performs an action. Throws an error with the reason if the action fails. */
+    readonly act: (action: Action) => void | Promise<void>;
+  };
+  /** Returns the holder of the key, whose permissions can change. */
+  readonly readOperator: () => Operator;
+}
+
+/** The connection to the district, for queries and operations. */
+export interface DistrictService {
+  query(query: Query, signal: AbortSignal): Promise<unknown>;
+  operate(operation: Operation, options: OperationOptions): Promise<Outcome>;
 }
 
 const isPageMessage = schemaCheck(
@@ -74,6 +102,20 @@ const isPageMessage = schemaCheck(
         },
         { additionalProperties: false },
       ),
+      Type.Object(
+        { kind: Type.Literal('query'), ticket: Type.Integer({ minimum: 0 }), query: querySchema },
+        { additionalProperties: false },
+      ),
+      Type.Object(
+        {
+          kind: Type.Literal('operate'),
+          ticket: Type.Integer({ minimum: 0 }),
+          token: Type.String({ maxLength: 200 }),
+          operation: operationSchema,
+          reason: Type.String({ maxLength: AUDIT_REASON_CHARS_MAX }),
+        },
+        { additionalProperties: false },
+      ),
     ]),
   ),
 );
@@ -100,17 +142,24 @@ const createDistrictSource = (district: District): StreamSource => {
 export class PageStream {
   #source: StreamSource;
   readonly #control: ActionControl | string;
+  readonly #loadService: (() => Promise<DistrictService>) | undefined;
+  #openOperations = 0;
   readonly #pages = new WebSocketClients();
   #pendingLines: JournalLine[] = [];
   #timer: NodeJS.Timeout | undefined;
 
   /**
    * The `control` parameter specifies which actions clients may perform, or why the stream is
-   * read-only.
+   * read-only. `loadService` is called for each query and operation.
    */
-  constructor(source: District | StreamSource, control: ActionControl | string) {
+  constructor(
+    source: District | StreamSource,
+    control: ActionControl | string,
+    loadService?: () => Promise<DistrictService>,
+  ) {
     this.#source = 'history' in source ? source : createDistrictSource(source);
     this.#control = control;
+    this.#loadService = loadService;
   }
 
   /** Number of connected clients. */
@@ -141,12 +190,24 @@ export class PageStream {
     void this.#sendHistory(page);
     let actions = 0;
     let second = 0;
-    page.on('message', (data, isBinary) => {
+    let openQueries = 0;
+    const closed = new AbortController();
+    page.on('close', () => closed.abort());
+    page.on('message', async (data, isBinary) => {
+      const message = isBinary ? undefined : parseValidJson(String(data), isPageMessage.isValid);
+      if (!message) return page.close(CLOSE_POLICY_VIOLATION, 'not a valid action');
+      if (message.kind === 'query') {
+        if (++openQueries > OPEN_QUERIES_MAX)
+          return page.close(CLOSE_POLICY_VIOLATION, 'too many queries');
+        const result = await this.#answer(message, closed.signal);
+        openQueries -= 1;
+        return this.#send(page, { kind: 'answer', ticket: message.ticket, ...result });
+      }
       const now = Math.floor(performance.now() / 1000);
       actions = now === second ? actions + 1 : 1;
       second = now;
       if (actions > ACTIONS_PER_SECOND_MAX) page.close(CLOSE_POLICY_VIOLATION, 'too many messages');
-      else void this.#handleMessage(page, data, isBinary);
+      else await this.#handleMessage(page, message);
     });
   }
 
@@ -179,8 +240,17 @@ export class PageStream {
     const { lines = [], ...opening } = source.history.toSnapshot();
     const control = this.#control;
     const permissions =
-      typeof control === 'string' ? { can: [], readOnly: control } : { can: control.can };
-    this.#send(page, { kind: 'began', opening, backlogCount: lines.length, ...permissions });
+      typeof control === 'string'
+        ? { can: [], readOnly: control }
+        : { can: control.actions?.can ?? [], operator: control.readOperator() };
+    const service = this.#loadService && ({ hasService: true } as const);
+    this.#send(page, {
+      kind: 'began',
+      opening,
+      backlogCount: lines.length,
+      ...permissions,
+      ...service,
+    });
     for (const message of batchLines('backlog', lines)) {
       if (this.#source !== source || page.readyState !== page.OPEN) return;
       await new Promise((resolve) => page.send(JSON.stringify(message), resolve));
@@ -193,13 +263,15 @@ export class PageStream {
     this.#pages.send(page, JSON.stringify(message));
   }
 
-  async #handleMessage(page: WebSocket, data: RawData, isBinary: boolean): Promise<void> {
-    const message = isBinary ? undefined : parseValidJson(String(data), isPageMessage.isValid);
-    if (!message) {
-      page.close(CLOSE_POLICY_VIOLATION, 'not a valid action');
-      return;
-    }
+  async #handleMessage(
+    page: WebSocket,
+    message: Exclude<ClientMessage, QueryRequest>,
+  ): Promise<void> {
     const { ticket } = message;
+    if (message.kind === 'operate') {
+      const report = (outcome: Outcome) => this.#send(page, { kind: 'outcome', ticket, outcome });
+      return report(await this.#operate(message, report));
+    }
     if (message.kind !== 'act') {
       const kind = message.kind === 'readContext' ? 'context' : 'definitions';
       this.#send(page, { kind, ticket, ...(await this.#readMachines(message)) });
@@ -207,6 +279,36 @@ export class PageStream {
     }
     const problem = await this.#performAction(message);
     this.#send(page, { kind: 'acted', ticket, ...(problem !== undefined && { problem }) });
+  }
+
+  async #answer({ query }: QueryRequest, signal: AbortSignal) {
+    try {
+      const service = await this.#loadService?.();
+      if (!service) return { problem: NO_SERVICE };
+      return { answer: await service.query(query, signal) };
+    } catch (error) {
+      return { problem: (error as Error).message };
+    }
+  }
+
+  async #operate(
+    { token, operation, reason }: OperationRequest,
+    onProgress: OperationOptions['onProgress'],
+  ): Promise<Outcome> {
+    const refuse = (text: string): Outcome => ({ status: 'refused', text, obstacles: [] });
+    const control = this.#control;
+    if (typeof control === 'string') return refuse(control);
+    if (!isValidToken(token, control.token)) return refuse(INVALID_TOKEN);
+    if (!this.#loadService) return refuse(NO_SERVICE);
+    if (this.#openOperations >= OPEN_OPERATIONS_MAX)
+      return refuse(`${OPEN_OPERATIONS_MAX} commands are unfinished; wait until one has ended`);
+    this.#openOperations += 1;
+    const outcome = await this.#loadService().then(
+      (service) => service.operate(operation, { reason, onProgress }),
+      (error: Error) => refuse(error.message),
+    );
+    this.#openOperations -= 1;
+    return outcome;
   }
 
   /** Like the journal, a machine holds no secret, so reading it needs no token. */
@@ -230,12 +332,11 @@ export class PageStream {
   async #performAction({ token, action }: ActionRequest): Promise<string | undefined> {
     const control = this.#control;
     if (typeof control === 'string') return control;
-    if (!isValidToken(token, control.token))
-      return 'missing or invalid token: open the URL that greenwave up printed';
-    if (!control.can.includes(action.kind))
+    if (!isValidToken(token, control.token)) return INVALID_TOKEN;
+    if (!control.actions?.can.includes(action.kind))
       return `${action.kind} is not supported for real processes`;
     try {
-      await control.act(action);
+      await control.actions.act(action);
       return undefined;
     } catch (error) {
       return (error as Error).message;

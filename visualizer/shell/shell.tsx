@@ -1,5 +1,6 @@
 /** The layout around the views: the top bar, the panes, the side panel and the time bar. */
 
+import { OutcomeList } from '../elements/outcome-list.tsx';
 import type { SourceAddress } from '../sources/source-address.ts';
 import type { ViewModel } from '../view-model/view-model.ts';
 import { ActorTimeBar } from '../views/actors/actor-time-bar.tsx';
@@ -36,6 +37,7 @@ export const Shell = ({ model, onNavigate, opener }: Props) => {
           <>
             <Panes model={model} />
             <SidePanel model={model} opener={opener} />
+            <OutcomeList model={model} />
           </>
         )}
       </main>

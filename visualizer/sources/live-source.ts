@@ -7,23 +7,35 @@
 
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import type { Action, ActionKind } from '../model/actions.ts';
+import {
+  hasEnded,
+  type Operation,
+  type OperationOptions,
+  type Operator,
+  type Outcome,
+} from '../model/operations.ts';
+import type { Query, QueryAnswers, QueryKind } from '../model/queries.ts';
 import type { JournalSnapshot } from '../model/snapshot.ts';
 import {
   type ClientMessage,
   formatStreamUrl,
+  OPEN_QUERIES_MAX,
   type ServerMessage,
   STREAM_PATH,
 } from '../model/stream-messages.ts';
-import type { Source, SourceListener } from './source.ts';
+import type { ServiceClient, Source, SourceListener } from './source.ts';
 
 /** Delay before reconnecting after the connection is lost. */
 const RECONNECT_DELAY_MS = 1_000;
 /** Minimum interval between two requests that read a node's machines. */
 const READING_SPACING_MS = 200;
-const NO_TOKEN_MESSAGE = 'open the URL printed by greenwave up, which contains the access token';
+const NO_TOKEN_MESSAGE = 'open the URL that the command printed, which contains the access token';
+const CONNECTION_LOST = 'the connection was lost';
 
 interface Reply {
   readonly problem?: string;
+  readonly answer?: unknown;
+  readonly outcome?: Outcome;
   readonly context?: unknown;
   readonly definitions?: Readonly<Record<string, string>>;
 }
@@ -36,11 +48,17 @@ interface Backlog {
   readonly newLines: JournalLine[];
 }
 
-export class LiveSource implements Source {
+export class LiveSource implements Source, ServiceClient {
   readonly kind = 'live';
+  readonly service: ServiceClient = this;
+  isAvailable = false;
+  operator: Operator | undefined;
   readonly #host: string;
   readonly #token: string | undefined;
   readonly #pendingRequests = new Map<number, (reply: Reply) => void>();
+  /** The queries that wait until fewer are unanswered. */
+  readonly #queuedQueries: (() => void)[] = [];
+  #openQueries = 0;
   #socket: WebSocket | undefined;
   #supportedActions: ReadonlySet<ActionKind> = new Set();
   #readOnly: string | undefined;
@@ -64,21 +82,25 @@ export class LiveSource implements Source {
 
   open(listener: SourceListener): void {
     listener.onConnectionState({ state: 'connecting' });
+    this.#connect(listener);
+  }
+
+  /** A retry reports no state of its own, so that the page says steadily that it is disconnected. */
+  #connect(listener: SourceListener): void {
     const socket = new WebSocket(formatStreamUrl(this.#host, STREAM_PATH, this.#token));
     this.#socket = socket;
     socket.addEventListener('message', ({ data }) =>
       this.#onMessage(JSON.parse(String(data)) as ServerMessage, listener),
     );
     socket.addEventListener('close', ({ code, reason }) => {
-      for (const settle of this.#pendingRequests.values())
-        settle({ problem: 'the connection was lost' });
+      for (const settle of this.#pendingRequests.values()) settle({ problem: CONNECTION_LOST });
       this.#pendingRequests.clear();
       if (this.#isClosed) return;
       const description =
         reason ||
         `No response from ${this.#host} (close code ${code}); if its command is running, open the address that it printed`;
       listener.onConnectionState({ state: 'lost', reason: description });
-      setTimeout(() => this.#isClosed || this.open(listener), RECONNECT_DELAY_MS);
+      setTimeout(() => this.#isClosed || this.#connect(listener), RECONNECT_DELAY_MS);
     });
   }
 
@@ -97,6 +119,43 @@ export class LiveSource implements Source {
     // Send the action even without a token, because authorisation is the server's responsibility.
     const token = this.#token ?? '';
     await this.#request({ kind: 'act', ticket: ++this.#lastTicket, token, action });
+  }
+
+  async query<K extends QueryKind>(
+    query: Query<K>,
+    signal?: AbortSignal,
+  ): Promise<QueryAnswers[K]> {
+    if (this.#openQueries < OPEN_QUERIES_MAX) this.#openQueries += 1;
+    else await new Promise<void>((resolve) => this.#queuedQueries.push(resolve));
+    try {
+      signal?.throwIfAborted();
+      const ticket = ++this.#lastTicket;
+      // The server's table of handlers pairs each kind with this type of answer.
+      const reply = await this.#request({ kind: 'query', ticket, query: query as Query });
+      return reply.answer as QueryAnswers[K];
+    } finally {
+      const next = this.#queuedQueries.shift();
+      if (next) next();
+      else this.#openQueries -= 1;
+    }
+  }
+
+  operate(operation: Operation, { reason, onProgress }: OperationOptions): Promise<Outcome> {
+    const socket = this.#socket;
+    if (socket?.readyState !== WebSocket.OPEN) {
+      const text = 'the page is disconnected, so nothing was sent';
+      return Promise.resolve({ status: 'refused', text, obstacles: [] });
+    }
+    const [ticket, token] = [++this.#lastTicket, this.#token ?? ''];
+    const message: ClientMessage = { kind: 'operate', ticket, token, operation, reason };
+    socket.send(JSON.stringify(message));
+    return new Promise((resolve) => {
+      this.#pendingRequests.set(ticket, ({ outcome }) => {
+        const text = `${CONNECTION_LOST}, so the command may be in force. Look for it in the history`;
+        if (outcome && !hasEnded(outcome)) onProgress(outcome);
+        else resolve(outcome ?? { status: 'unknown', text, obstacles: [] });
+      });
+    });
   }
 
   async contextOf(node: string, machine: string): Promise<unknown> {
@@ -144,6 +203,8 @@ export class LiveSource implements Source {
       case 'began':
         this.#supportedActions = new Set(message.can);
         this.#readOnly = message.readOnly;
+        this.isAvailable = message.hasService === true;
+        this.operator = this.#token === undefined ? undefined : message.operator;
         this.#backlog = {
           opening: message.opening,
           count: message.backlogCount,
@@ -159,7 +220,12 @@ export class LiveSource implements Source {
         if (this.#backlog) this.#backlog.newLines.push(...message.lines);
         else listener.onLines(message.lines);
         return;
+      case 'outcome':
+        this.#pendingRequests.get(message.ticket)?.(message);
+        if (hasEnded(message.outcome)) this.#pendingRequests.delete(message.ticket);
+        return;
       case 'acted':
+      case 'answer':
       case 'context':
       case 'definitions':
         this.#pendingRequests.get(message.ticket)?.(message);

@@ -7,6 +7,8 @@ import type { GroupForecast } from '../../protocol/district/status/signal-foreca
 import type { TimeRange } from '../../simulation/traffic/lamp-strip.ts';
 import type { Action, ActionKind } from '../model/actions.ts';
 import type { GreenEnd } from '../model/measures/green-ends.ts';
+import type { Operation, OperationOptions, Operator, Outcome } from '../model/operations.ts';
+import type { Query, QueryAnswers, QueryKind } from '../model/queries.ts';
 import type { JournalSnapshot } from '../model/snapshot.ts';
 
 export type ConnectionState =
@@ -46,6 +48,17 @@ export interface LoggedPhase {
 }
 export type LoggedPhases = ReadonlyMap<string, ReadonlyMap<string, LoggedPhase>>;
 
+/** The queries and operations of a live district. */
+export interface ServiceClient {
+  /** False if the server has no connection to the district, as that of an inspector. */
+  readonly isAvailable: boolean;
+  /** Undefined if the server is read-only, or the page has no token. */
+  readonly operator: Operator | undefined;
+  query<K extends QueryKind>(query: Query<K>, signal?: AbortSignal): Promise<QueryAnswers[K]>;
+  /** Resolves to the last outcome, and never rejects. */
+  operate(operation: Operation, options: OperationOptions): Promise<Outcome>;
+}
+
 export interface Source {
   readonly kind: 'city' | 'live' | 'file';
   /** Short display name of the source. */
@@ -59,6 +72,7 @@ export interface Source {
   readonly readOnly: string | undefined;
   /** Performs an action. On failure, rejects with an error that gives the reason. */
   act(action: Action): Promise<void>;
+  readonly service?: ServiceClient;
   /** The virtual clock. Present only for an in-browser simulation. */
   readonly clock?: SimulationClock;
   /**

@@ -15,6 +15,7 @@ import type { Episode } from '../model/episode-view.ts';
 import { History, RETENTION_MS } from '../model/history.ts';
 import type { JournalSnapshot } from '../model/snapshot.ts';
 import type { ConnectionState, Source, SourceListener } from '../sources/source.ts';
+import { OperatorModel } from './operator-model.ts';
 import { ReplayPlayer } from './replay-player.ts';
 
 /** A point in time in the journal, with the district state at that time. */
@@ -71,6 +72,7 @@ export class ViewModel implements SourceListener {
   readonly isMachinesOnly: Signal<boolean> = signal(false);
   /** While a replay is open, the displayed frame is its current step. */
   readonly replay: ReplayPlayer = new ReplayPlayer((atMs) => this.#showStep(atMs));
+  readonly operator: OperatorModel = new OperatorModel(this);
   readonly #playbackFrame = signal<PlaybackFrame | undefined>(undefined);
   readonly #throttledFrame = signal<PlaybackFrame | undefined>(undefined);
   #history: History | undefined;

@@ -76,6 +76,11 @@ export interface Observer extends DistrictClient {
   commonMs(): number | undefined;
   /** Returns the time in which the plan's offsets count, or undefined until it is known. */
   planTimeMs(): number | undefined;
+  /**
+   * Returns a client for one command, on this observer's node. It has its own listeners, and only
+   * the reports that arrive from now on. Closing it leaves this observer open.
+   */
+  share(options: Pick<ClientOptions, 'reason'>): Observer;
 }
 
 export interface JoinOptions extends ClientOptions, NetworkOptions {
@@ -120,12 +125,24 @@ class JoinedObserver implements Observer {
   readonly #watchers = new Set<(event: BusEvent) => void>([this.reports.record]);
   readonly #failure = new FailureSignal();
 
-  constructor(district: District, options: JoinOptions) {
-    const { name, discovery } = district;
-    const { interface: address, peers, keyring, onEvent } = options;
+  readonly #owner: JoinedObserver | undefined;
+  readonly #shares = new Set<JoinedObserver>();
+
+  constructor(district: District, options: JoinOptions, owner?: JoinedObserver) {
     this.#district = district;
     this.#options = options;
-    this.node = createObserverNode({
+    this.#owner = owner;
+    this.node = owner?.node ?? this.#createNode();
+    if (!owner) this.node.start();
+    this.joined = this.#join();
+  }
+
+  #createNode(): GreenwaveNode {
+    const district = this.#district;
+    const options = this.#options;
+    const { name, discovery } = district;
+    const { interface: address, peers, keyring, onEvent } = options;
+    const node = createObserverNode({
       // The node drops the messages of other districts without a trace.
       decode: (bytes) => {
         const decoded = decode(bytes);
@@ -150,14 +167,28 @@ class JoinedObserver implements Observer {
       }),
       seal: keyring,
       omitsHistory: !options.needsHistory,
-      failed: (reason) => this.#failure.fail(new OperatorError(reason)),
+      failed: (reason) => this.#fail(new OperatorError(reason)),
     });
-    this.node.watch((event) => {
+    node.watch((event) => {
       onEvent?.(event);
-      for (const watch of this.#watchers) watch(event as BusEvent);
+      for (const client of [this, ...this.#shares])
+        for (const watch of client.#watchers) watch(event as BusEvent);
     });
-    this.node.start();
-    this.joined = this.#join();
+    return node;
+  }
+
+  #fail(error: Error): void {
+    for (const client of [this, ...this.#shares]) client.#failure.fail(error);
+  }
+
+  share(options: Pick<ClientOptions, 'reason'>): Observer {
+    const owner = this.#owner ?? this;
+    const shared = new JoinedObserver(this.#district, { ...this.#options, ...options }, owner);
+    // Only a client that needs a leader waits for this.
+    shared.joined.catch(() => {});
+    for (const [node, peer] of owner.reports.peers) shared.reports.peers.set(node, peer);
+    owner.#shares.add(shared);
+    return shared;
   }
 
   author = () => identifyAuthor(this.#options.user, this.#options.keyring);
@@ -306,7 +337,7 @@ class JoinedObserver implements Observer {
 
   onCommit(listener: (command: Command, before: State) => void): void {
     let state = this.state();
-    this.node.watch((event) => {
+    this.#watchers.add((event) => {
       const before = state;
       state = applyEventToState(before, event);
       if (event.type === 'replica.committed') listener(event.command, before);
@@ -323,8 +354,9 @@ class JoinedObserver implements Observer {
 
   close(): void {
     // Ends the waits, whose timers would keep the process alive.
-    this.#failure.fail(CLOSED);
-    this.node.kill();
+    this.#fail(CLOSED);
+    if (this.#owner) this.#owner.#shares.delete(this);
+    else this.node.kill();
   }
 
   #replica(): Replica | undefined {

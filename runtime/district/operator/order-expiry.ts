@@ -61,7 +61,7 @@ export const findNextOccurrence = (
   throw new OperatorError(`${label} is in the past`);
 };
 
-interface ExpiryOptions {
+export interface ExpiryOptions {
   readonly for?: number | undefined;
   readonly until?: LocalDeadline;
 }

@@ -14,6 +14,7 @@ import {
   orderedLamps,
   targetsOf,
 } from '../../../protocol/district/log/operator-orders.ts';
+import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { Obstacle } from '../../../protocol/district/status/obstacle.ts';
 import { findWait, type NodeWait } from '../../../protocol/district/status/startup-status.ts';
 import { OperatorError } from '../../files/operator-error.ts';
@@ -33,7 +34,13 @@ import {
   REPORT_TIMEOUT_MS,
   resolveOrder,
 } from './order-commands.ts';
-import { readClockOffsetMs } from './order-expiry.ts';
+import {
+  computeOrderDuration,
+  computeOrderExpiry,
+  type ExpiryOptions,
+  measureClockOffsetMs,
+  readClockOffsetMs,
+} from './order-expiry.ts';
 import { findDisplacedOrders, listUndoCommands } from './order-undo.ts';
 
 /**
@@ -80,6 +87,27 @@ export interface OrderResult extends OrderSpec, Partial<OrderExpiry> {
   readonly knownMs: number | null;
   readonly lampsMs: number | null;
 }
+
+/** Validates the duration at once, and returns the `prepare` step of a command that gives the override. */
+export const prepareOrder = (
+  district: District,
+  request: Omit<OrderRequest, 'expiry'>,
+  options: ExpiryOptions & { readonly onWarning?: (warning: string) => void },
+) => {
+  const forMs = computeOrderDuration(request.spec, district, options);
+  const computedAt = performance.now();
+  return async (session: DistrictSession) => {
+    if (forMs === undefined) return submitOrder(session, { ...request, expiry: undefined });
+    const offsetMs = await measureClockOffsetMs(session);
+    // A time of day has come closer while the command was connecting.
+    const leftMs = options.until
+      ? Math.max(0, Math.ceil(forMs - (performance.now() - computedAt)))
+      : forMs;
+    const { expiry, warning } = computeOrderExpiry(leftMs, offsetMs, options);
+    if (warning !== undefined) options.onWarning?.(warning);
+    return submitOrder(session, { ...request, expiry });
+  };
+};
 
 /** Commits the override, and waits until it takes effect at the lamps of each intersection. */
 export const submitOrder = async (

@@ -15,12 +15,19 @@ import {
   toEdits,
 } from '../../../protocol/district/log/agreed-plans.ts';
 import { createAdoptCommand } from '../../../protocol/district/log/free-plans.ts';
+import type { District } from '../../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../files/operator-error.ts';
 import type { Dispatch } from './command-runner.ts';
 import type { DistrictSession } from './district-session.ts';
 import { readClockOffsetMs } from './order-expiry.ts';
 import { adoptPlan, commitAndWatch, listPlanUndo, type PlanResult } from './plan-adoption.ts';
-import { createPlanError, type PlanProposal, requireActivePlan } from './plan-proposal.ts';
+import {
+  createPlanError,
+  type PlanProposal,
+  requireActivePlan,
+  requireNamedPlan,
+  restrictToRoster,
+} from './plan-proposal.ts';
 
 /**
  * Timeout for the leader to select a plan after the operator has restored automatic plan selection.
@@ -76,6 +83,17 @@ export const commitSettings = (
       return result.replacedBy === undefined ? result : { ...result, nodes: [] };
     },
   };
+};
+
+/** Runs a named plan by hand, at those of its intersections that the district has. */
+export const adoptNamedPlan = (
+  session: DistrictSession,
+  district: District,
+  { id, forS }: { readonly id: string; readonly forS?: number | undefined },
+): Dispatch<PlanResult> => {
+  const state = session.state();
+  const plan = restrictToRoster(requireNamedPlan({ state, district }, id), state);
+  return adoptPlan(session, { plan, ...(forS && { forS }) }, createPlanError(plan));
 };
 
 /** The result of `--automatic`, as printed with `--json`. */

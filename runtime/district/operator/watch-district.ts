@@ -7,7 +7,7 @@ import { realClock } from '../../../actors/bus/clock.ts';
 import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { ObservedJournal } from './observed-journal.ts';
-import { type JoinOptions, withObserver } from './observer.ts';
+import { type JoinOptions, type Observer, withObserver } from './observer.ts';
 
 /** Interval at which the failure detector's suspicion level (φ) is updated. */
 const PHI_INTERVAL_MS = 500;
@@ -23,7 +23,9 @@ const COMMIT_INTERVAL_MS = 2_000;
 /** Without `alarmChanges`, an alarm would be shown until the request that follows its end. */
 export const WATCH_SURVEY = { alarms: true, alarmChanges: true, forecasts: true } as const;
 
-export interface WatchOptions extends Omit<JoinOptions, 'onEvent' | 'onlyWatches'> {
+export interface WatchOptions extends Omit<JoinOptions, 'onEvent'> {
+  /** Receives the observer, for further requests on the same connection. */
+  readonly onJoined?: (observer: Observer) => void;
   readonly write: (line: JournalLine) => void;
   /** The observer node disconnects from the district when this promise resolves. */
   readonly stopped: Promise<void>;
@@ -35,7 +37,7 @@ export interface WatchOptions extends Omit<JoinOptions, 'onEvent' | 'onlyWatches
  */
 export const watchDistrict = async (
   district: District,
-  { write, stopped, ...options }: WatchOptions,
+  { write, stopped, onJoined, ...options }: WatchOptions,
 ): Promise<void> => {
   const journal = new ObservedJournal({
     by: 'watch',
@@ -45,8 +47,10 @@ export const watchDistrict = async (
     write,
   });
 
-  const joinOptions = { ...options, onEvent: journal.record, onlyWatches: true };
-  const watched = withObserver(district, joinOptions, async ({ node }) => {
+  const joinOptions = { onlyWatches: true, ...options, onEvent: journal.record };
+  const watched = withObserver(district, joinOptions, async (observer) => {
+    const { node } = observer;
+    onJoined?.(observer);
     const requestStatus = () => node.survey(SUBSCRIPTION_MS, WATCH_SURVEY);
     requestStatus();
     const phiTimer = setInterval(() => journal.writeSuspicions(), PHI_INTERVAL_MS);

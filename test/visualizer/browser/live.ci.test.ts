@@ -271,10 +271,10 @@ test('an action without the token is rejected and has no effect', async () => {
   const { up, url } = await startUp(3, 14);
   const { page } = await open(fixture.browser, url.replace(/#.*/, ''));
   const leader = await waitForLeader(page);
-  await page.getByText('Read-only: open the URL printed by greenwave up').waitFor();
+  await page.getByText('Read-only: open the URL that the command printed').waitFor();
   await kill(page, leader);
   await page
-    .getByText('Action failed: missing or invalid token: open the URL that greenwave up printed')
+    .getByText('Action failed: missing or invalid token: open the URL that the command printed')
     .waitFor();
   expect(up.lines.filter((line) => line.kind === 'process' && line.standing === 'ended')).toEqual(
     [],

@@ -1,0 +1,82 @@
+/**
+ * A button that gives an operator's command after a confirmation. It is not rendered unless the user
+ * may give that command now, so an open confirmation closes when the page disconnects.
+ */
+import type { ComponentChildren } from 'preact';
+import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { AUDIT_REASON_CHARS_MAX } from '../../protocol/cluster/audit.ts';
+import type { Operation, Outcome } from '../model/operations.ts';
+import type { ViewModel } from '../view-model/view-model.ts';
+import './operation.css';
+
+interface Props {
+  readonly model: ViewModel;
+  readonly operation: Operation;
+  readonly label: string;
+  /** The command as a phrase that names its signal, such as "Set a3 to flash". */
+  readonly title: string;
+  /** What the user should know or choose before confirming. */
+  readonly children?: ComponentChildren;
+  readonly disabled?: boolean;
+  readonly onEnded?: (outcome: Outcome) => void;
+}
+
+export const OperationButton = (props: Props) =>
+  props.model.operator.may(props.operation) ? <PermittedButton {...props} /> : null;
+
+const PermittedButton = (props: Props) => {
+  const [isOpen, setIsOpen] = useState(false);
+  return (
+    <>
+      <button
+        type="button"
+        title={props.title}
+        aria-haspopup="dialog"
+        disabled={props.disabled}
+        onClick={() => setIsOpen(true)}
+      >
+        {props.label}
+      </button>
+      {isOpen && <Confirmation {...props} onClose={() => setIsOpen(false)} />}
+    </>
+  );
+};
+
+const Confirmation = (props: Props & { readonly onClose: () => void }) => {
+  const { model, operation, title, children, onEnded, onClose } = props;
+  const dialog = useRef<HTMLDialogElement>(null);
+  const [reason, setReason] = useState('');
+  const titleId = useId();
+  useLayoutEffect(() => dialog.current?.showModal(), []);
+  const confirm = (event: Event) => {
+    event.preventDefault();
+    dialog.current?.close();
+    void model.operator.operate(operation, { title, reason: reason.trim() }).then(onEnded);
+  };
+  return (
+    <dialog ref={dialog} class="confirmation" aria-labelledby={titleId} onClose={onClose}>
+      <form onSubmit={confirm}>
+        <h2 id={titleId}>{title}?</h2>
+        {children}
+        <label class="field">
+          Reason
+          <input
+            type="text"
+            value={reason}
+            maxLength={AUDIT_REASON_CHARS_MAX}
+            onInput={({ currentTarget }) => setReason(currentTarget.value)}
+          />
+        </label>
+        <footer>
+          <span class="faint">Recorded for {model.operator.holder?.author}</span>
+          <button type="button" onClick={() => dialog.current?.close()}>
+            Cancel
+          </button>
+          <button type="submit" class="primary">
+            Confirm
+          </button>
+        </footer>
+      </form>
+    </dialog>
+  );
+};

@@ -1,0 +1,104 @@
+/**
+ * The commands that an operator can give in the web UI, and their outcomes. Unlike the actions of
+ * `actions.ts`, they are signed with a key, and the nodes enforce its permissions. The page checks
+ * those only to decide what it offers. `server/operation-handlers.ts` runs the commands.
+ */
+
+import type { TObject } from 'typebox';
+import {
+  type OperatorLimits,
+  type RequiredPermission,
+  WHOLE_DISTRICT,
+} from '../../protocol/cluster/operator-limits.ts';
+import { type Static, Type } from '../../protocol/schema.ts';
+import { createRequestSchema, nameSchema } from './actions.ts';
+
+/** Without it, a command lasts until another one ends it. */
+const duration = { forS: Type.Optional(Type.Integer({ minimum: 1, maximum: 366 * 86_400 })) };
+
+const define = <S extends TObject>(
+  schema: S,
+  needs: (fields: Static<S>) => RequiredPermission,
+) => ({
+  schema,
+  needs,
+});
+
+export const operationTable = {
+  /** Sets flash, dark or the held stage `of`, or returns to normal control. */
+  order: define(
+    Type.Object({
+      intersection: nameSchema,
+      order: Type.Enum(['flash', 'dark', 'stage', 'normal']),
+      of: Type.Optional(nameSchema),
+      ...duration,
+    }),
+    ({ intersection }) => ({ command: 'order', intersections: [intersection] }),
+  ),
+  /** Cancels the preemption call for a signal group. */
+  cancelPreemption: define(
+    Type.Object({ intersection: nameSchema, group: nameSchema }),
+    ({ intersection }) => ({ command: 'preempt', intersections: [intersection] }),
+  ),
+  /** Acknowledges the alarms about an intersection, a sensor or a node. */
+  acknowledge: define(Type.Object({ about: nameSchema }), () => ({
+    command: 'acknowledge',
+    intersections: [],
+  })),
+  /** Runs a named plan by hand, which suspends the schedule. */
+  runPlan: define(Type.Object({ plan: nameSchema, ...duration }), () => ({
+    command: 'plan',
+    intersections: [WHOLE_DISTRICT],
+  })),
+  resumeSchedule: define(Type.Object({}), () => ({
+    command: 'plan',
+    intersections: [WHOLE_DISTRICT],
+  })),
+} as const;
+
+export type OperationKind = keyof typeof operationTable;
+type Fields = { [K in OperationKind]: Static<(typeof operationTable)[K]['schema']> };
+export type Operation<K extends OperationKind = OperationKind> = {
+  [P in K]: { readonly kind: P } & Fields[P];
+}[K];
+
+export const operationSchema = createRequestSchema<Operation>(
+  Object.entries(operationTable).map(([kind, { schema }]) => [kind, schema]),
+);
+
+export const permissionOf = <K extends OperationKind>(
+  operation: Operation<K>,
+): RequiredPermission => {
+  const table: { [P in OperationKind]: { needs: (fields: Fields[P]) => RequiredPermission } } =
+    operationTable;
+  return table[operation.kind].needs(operation);
+};
+
+/** The holder of the key with which the server signs commands. */
+export interface Operator {
+  /** The name that the history records, such as `ann (key night-shift)`. */
+  readonly author: string;
+  /** Absent if the key may give every command. */
+  readonly limits?: OperatorLimits | undefined;
+}
+
+/**
+ * The progress of an operation. It is `sending` until the commit, and then `waiting` for the lamps.
+ * It ends as `done`, `pending` (in force, but without effect so far), `refused` (never takes
+ * effect) or `unknown` (may still take effect).
+ */
+export interface Outcome {
+  readonly status: 'sending' | 'waiting' | 'done' | 'pending' | 'refused' | 'unknown';
+  readonly text: string;
+  /** What stands in the way, each with its remedy. */
+  readonly obstacles: readonly string[];
+}
+
+export const hasEnded = ({ status }: Outcome): boolean =>
+  status !== 'sending' && status !== 'waiting';
+
+export interface OperationOptions {
+  /** Why the command is given, for the history. It may be empty. */
+  readonly reason: string;
+  readonly onProgress: (outcome: Outcome) => void;
+}

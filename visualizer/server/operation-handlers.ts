@@ -1,0 +1,109 @@
+/** Maps each operation of `model/operations.ts` to the dispatch of its CLI command, and words the result. */
+import type { District } from '../../protocol/district/resolved-district.ts';
+import { formatNames } from '../../protocol/list-text.ts';
+import { acknowledgeAlarms } from '../../runtime/district/operator/alarm-acknowledgement.ts';
+import type { OperatorCommand } from '../../runtime/district/operator/command-runner.ts';
+import { resolveLegs } from '../../runtime/district/operator/command-targets.ts';
+import type {
+  DistrictSession,
+  SessionOptions,
+} from '../../runtime/district/operator/district-session.ts';
+import {
+  formatOrderEffect,
+  formatOrderInForce,
+} from '../../runtime/district/operator/order-effect-text.ts';
+import { prepareOrder } from '../../runtime/district/operator/order-submission.ts';
+import { findUnconfirmed, type PlanResult } from '../../runtime/district/operator/plan-adoption.ts';
+import { adoptNamedPlan, releasePlan } from '../../runtime/district/operator/plan-change.ts';
+import { clearCalls } from '../../runtime/district/operator/preemption.ts';
+import { OperatorError } from '../../runtime/files/operator-error.ts';
+import type { Operation, OperationKind, Outcome } from '../model/operations.ts';
+
+/** Without `isDone`, a command is done unless its wait for the effect has failed. */
+interface Report {
+  readonly text: string;
+  readonly isDone?: boolean;
+}
+
+export interface OperationContext {
+  readonly district: District;
+  readonly user: string;
+  /** Runs a command, reports its progress, and adds the user and the reason to its log entries. */
+  readonly run: <R>(command: {
+    readonly needs?: SessionOptions['needs'];
+    readonly prepare: OperatorCommand<DistrictSession, R>['prepare'];
+    readonly committed?: (result: R) => string;
+    readonly ended: (result: R) => Report;
+  }) => Promise<Outcome>;
+}
+
+const awaitsLamps = () => 'Committed. The lamps follow at their next safe change.';
+
+const reportPlan = (result: PlanResult): Report => {
+  const pending = findUnconfirmed(result);
+  if (result.unchanged) return { isDone: true, text: 'The district already has these values.' };
+  if (pending.length === 0)
+    return { isDone: true, text: 'It is in effect at every signal that runs the plan.' };
+  const text = result.replacedBy
+    ? `The plan ${result.replacedBy} took over before this one was confirmed.`
+    : `It stays in force, but is not confirmed by ${formatNames(pending)}.`;
+  return { isDone: false, text };
+};
+
+const handlers: {
+  readonly [K in OperationKind]: (
+    operation: Operation<K>,
+    context: OperationContext,
+  ) => Promise<Outcome>;
+} = {
+  order: ({ intersection, order, of, forS }, { district, run }) => {
+    const spec = { order, ...(order === 'stage' && of !== undefined && { of }) };
+    return run({
+      prepare: prepareOrder(district, { intersection, spec }, { for: forS && forS * 1000 }),
+      committed: awaitsLamps,
+      ended: (results) => ({
+        isDone: results.every(({ outcome }) => outcome === 'done'),
+        text: [...results.map(formatOrderEffect), formatOrderInForce(results) ?? []]
+          .flat()
+          .join('. '),
+      }),
+    });
+  },
+
+  cancelPreemption: ({ intersection, group }, { run }) =>
+    run({
+      prepare: (session) =>
+        clearCalls(session, resolveLegs(session.state(), [{ intersection, group }], 1)),
+      ended: () => ({ text: `The call for ${group} at ${intersection} is cancelled.` }),
+    }),
+
+  acknowledge: ({ about }, { user, run }) =>
+    run({
+      needs: 'peer',
+      prepare: (session) => acknowledgeAlarms(session, about, user),
+      ended: ({ alarms, isRecorded }) => {
+        if (alarms.length === 0) throw new OperatorError(`no alarm about ${about} is active`);
+        const nodes = [...new Set(alarms.flatMap((one) => one.nodes))];
+        const note = isRecorded ? '' : ' It may be missing from the history.';
+        return { text: `Confirmed by ${formatNames(nodes)}.${note}` };
+      },
+    }),
+
+  runPlan: ({ plan, forS }, { district, run }) =>
+    run({
+      prepare: (session) => adoptNamedPlan(session, district, { id: plan, forS }),
+      committed: awaitsLamps,
+      ended: reportPlan,
+    }),
+
+  resumeSchedule: (_, { run }) =>
+    run({
+      prepare: releasePlan,
+      ended: () => ({ text: 'The schedule selects the plan again.' }),
+    }),
+};
+
+export const handleOperation = <K extends OperationKind>(
+  operation: Operation<K>,
+  context: OperationContext,
+): Promise<Outcome> => handlers[operation.kind](operation, context);
