@@ -8,7 +8,7 @@
  * reject the unknown field. Because they are removed, the numbers and names may differ between two
  * files of the same district.
  */
-import type { Intersection, Numbered, NumberedIntersection } from './district.ts';
+import type { Group, Intersection, Numbered, NumberedIntersection } from './district.ts';
 import { INTERSECTION_NUMBER_MAX, NUMBER_MAX, PLAN_NUMBER_MAX } from './number-limits.ts';
 import type { ConfiguredPlan, NumberedPlan } from './plan.ts';
 import { withReviewMark } from './review-mark.ts';
@@ -148,13 +148,15 @@ const numberIntersection = (
   device: number,
 ): IntersectionNumbers => {
   const groupNumbers = assignNumbers(groups.map(requestByPosition));
-  const deriveFromGroups = (field: 'callNumber' | 'preemptNumber') =>
-    byId(
-      groups,
-      assignNumbers(
-        groups.map((group, k) => ({ explicit: group[field], preferred: groupNumbers[k] ?? 1 })),
-      ),
-    );
+  // A crossing often has the number of a vehicle group. The crossing then gets that number for its
+  // push button, and the vehicle group for its preemption.
+  const deriveFromGroups = (field: 'callNumber' | 'preemptNumber') => {
+    const rank = ({ kind }: Group) => Number((kind === 'pedestrian') !== (field === 'callNumber'));
+    const requests = groups
+      .map((group, k) => ({ ...group, explicit: group[field], preferred: groupNumbers[k] ?? 1 }))
+      .sort((one, other) => rank(one) - rank(other));
+    return byId(requests, assignNumbers(requests));
+  };
   // By default, the stop-line loop and the advance loop of a lane get consecutive detector
   // channels.
   const loops = assignNumbers(

@@ -85,6 +85,7 @@ export class CabinetInputs {
     const input = INPUT_KINDS.find((kind) => name.startsWith(`${kind}:`));
     // Releasing a push button does not produce an event.
     if (!input || (input === 'call' && !active)) return;
-    this.#deliver({ input, group: name.slice(input.length + 1), active });
+    const group = name.slice(input.length + 1);
+    this.#deliver({ input, group, active, ...(input === 'call' && { isInternal: true }) });
   }
 }

@@ -1,6 +1,8 @@
 /**
  * Derives call events: phase calls from detected vehicles, and pedestrian calls from push buttons.
+ * As the Indiana enumerations specify, a recall is not logged as a call.
  */
+import { recallLaneOf } from '../../../machines/signals/vehicle-detection/calls/recall.ts';
 import { isGreen, type Lamps } from '../../../protocol/cabinet/lamp.ts';
 import {
   PEDESTRIAN_CALL,
@@ -36,7 +38,7 @@ export const createCallEvents = ({ intersection, numbers }: RecordingContext): L
     const [channel, phase] = [numbers.calls.get(group), numbers.groups.get(group)];
     return [
       ...(channel === undefined ? [] : [{ at, code, parameter: channel }]),
-      ...(phase === undefined || code !== PEDESTRIAN_DETECTOR_ON
+      ...(phase === undefined || vehicles.has(group) || code !== PEDESTRIAN_DETECTOR_ON
         ? []
         : [{ at, code: PEDESTRIAN_CALL, parameter: phase }]),
     ];
@@ -52,7 +54,7 @@ export const createCallEvents = ({ intersection, numbers }: RecordingContext): L
             at,
           );
         case 'lamps.input':
-          if (fact.input !== 'call') return [];
+          if (fact.input !== 'call' || fact.isInternal) return [];
           return buttonEvents(
             fact.group,
             fact.active ? PEDESTRIAN_DETECTOR_ON : PEDESTRIAN_DETECTOR_OFF,
@@ -60,9 +62,11 @@ export const createCallEvents = ({ intersection, numbers }: RecordingContext): L
           );
         case 'arrivals.expected': {
           // A vehicle places no call if a phase that serves it is already green.
-          const waiting = fact.lanes.flatMap((lane) =>
-            lane.vehicles.flatMap(({ groups }) =>
-              groups.some((group) => isGreen(lamps[group])) ? [] : groups,
+          const waiting = fact.lanes.flatMap(({ lane, vehicles: queue }) =>
+            queue.flatMap(({ groups }) =>
+              groups.some((group) => isGreen(lamps[group]) || lane === recallLaneOf(group))
+                ? []
+                : groups,
             ),
           );
           return updateCalls(new Set(waiting.filter((group) => vehicles.has(group))), at);

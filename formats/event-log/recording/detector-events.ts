@@ -1,11 +1,12 @@
 /**
- * Derives detector events. Only the on and off edges that a sensor reports are logged, because
- * counts and occupancies do not show when a vehicle arrived.
+ * Derives detector events. They need a sensor that reports its on and off edges, because counts and
+ * occupancies do not show when a vehicle arrived.
  */
 import type {
   DetectorEdge,
   Reading,
   SensorFault,
+  SensorFrame,
 } from '../../../protocol/cabinet/sensor-readings.ts';
 import {
   DETECTOR_ERRATIC,
@@ -22,6 +23,22 @@ const FAULTS: Readonly<Record<SensorFault, number>> = {
   noActivity: DETECTOR_STUCK_OFF,
   maxPresence: DETECTOR_STUCK_ON,
   erraticCounts: DETECTOR_ERRATIC,
+};
+
+/**
+ * Returns the edges of a frame, and the state of each loop that has kept it throughout the frame. That
+ * corrects the log if an edge was missed, because the node or the sensors were down.
+ */
+const listEdges = ({ edges, readings }: SensorFrame): DetectorEdge[] => {
+  if (!edges) return [];
+  const steady = readings.flatMap((one) =>
+    one.kind === 'loop' &&
+    (one.occupancy === 0 || one.occupancy === 1) &&
+    !edges.some(({ loop }) => loop === one.loop)
+      ? { loop: one.loop, isOn: one.occupancy === 1, agoS: 0 }
+      : [],
+  );
+  return [...edges, ...steady];
 };
 
 /** A frame that claims to be older than this, or from the future, has a wrong clock. */
@@ -60,7 +77,7 @@ export const createDetectorEvents = ({
       switch (fact.type) {
         case 'sensors.read':
           channels.assign(fact.readings.filter(isOwn));
-          return (fact.edges ?? [])
+          return listEdges(fact)
             .filter(isChange)
             .flatMap(({ loop, isOn, agoS }) =>
               event(loop, isOn ? DETECTOR_ON : DETECTOR_OFF, findEndMs(fact, at) - agoS * 1000),

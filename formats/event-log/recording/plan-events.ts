@@ -38,6 +38,10 @@ export const createPlanEvents = ({
    */
   const last = new Map([[ADDITIONAL_CYCLE_LENGTH, 0]]);
 
+  /** The first green after a start names no plan, because the start-up sequence has chosen it. */
+  let isStarting = false;
+  const followsPlan = (mode: string): boolean => mode === 'coordinated' || mode === 'fixed';
+
   /** Without a plan, every value is 0. Tools recognise free operation by a cycle length of 0. */
   const computeParameters = (plan: Plan | undefined): [code: number, parameter: number][] => {
     const { cycleS, offsetS } = plan ? cycleTimingOf(plan, intersection.id) : NO_CYCLE;
@@ -76,10 +80,11 @@ export const createPlanEvents = ({
       if (fact.type === 'replica.committed' && fact.command.kind === 'plan.adopt') {
         adopted = planOf(fact.command);
       }
-      if (fact.type !== 'phases.changed') return [];
-      const id = fact.plan ?? null;
+      if (fact.type === 'lamps.ready') isStarting = true;
       // A preemption interrupts the plan but does not end it.
-      if (fact.mode === 'preempted') return [];
+      if (fact.type !== 'phases.changed' || fact.mode === 'preempted') return [];
+      const id = fact.plan ?? (isStarting && followsPlan(fact.mode) ? adopted?.id : null) ?? null;
+      isStarting = false;
       const isEdited = adopted?.id === id && adopted !== described;
       if (id === activePlanId && !isEdited) return [];
       [activePlanId, described] = [id, adopted];

@@ -32,8 +32,10 @@ interface Step {
   readonly outputs: readonly Emitted[];
 }
 
-export const callOf = (group: string) =>
+const callOf = (group: string) =>
   ({ type: 'lamps.input', input: 'call', group, active: true }) as const;
+
+export const internalCallOf = (group: string) => ({ ...callOf(group), isInternal: true });
 
 /** Reports the sensors that have failed, have recovered or count too few vehicles. */
 const reportSensors = (context: Context, { event, diagnosis, state }: Observation): Step => {
@@ -60,9 +62,15 @@ const placeCalls = (context: Context, observation: Observation): Step => {
   );
   const recallCalls = findRecallCalls(intersection, diagnosis.recalled, { hasEstimate });
   const newRecalls = recallCalls.filter((group) => !context.recallCalls.includes(group));
+  const isDetected = (group: string) =>
+    event.placesCalls !== true &&
+    newCalls.includes(group) &&
+    event.people?.some((one) => one.group === group && one.waiting > 0);
   return {
     changes: { recallCalls },
-    outputs: [...new Set([...newCalls, ...newRecalls])].map(callOf),
+    outputs: [...new Set([...newCalls, ...newRecalls])].map((group) =>
+      isDetected(group) ? callOf(group) : internalCallOf(group),
+    ),
   };
 };
 

@@ -28,7 +28,7 @@
 import { assertEvent, assign, enqueueActions, setup } from 'xstate';
 import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/district/events/event.ts';
 import type { ArrivalsInput, Context } from './arrivals-context.ts';
-import { callOf, runSteps } from './arrivals-steps.ts';
+import { internalCallOf, runSteps } from './arrivals-steps.ts';
 import { forgetDetections, initialDetectorTrust } from './calls/detector-trust.ts';
 import { findRecallCalls } from './calls/recall.ts';
 import { greenUtilisationOf, initialGreenUtilisation } from './lanes/green-utilisation.ts';
@@ -73,7 +73,8 @@ export const arrivalsMachine = setup({
       const { lamps } = event;
       enqueue.assign({ lamps });
       for (const group of context.recallCalls) {
-        if (lamps[group] === 'red' && context.lamps[group] !== 'red') enqueue.emit(callOf(group));
+        if (lamps[group] === 'red' && context.lamps[group] !== 'red')
+          enqueue.emit(internalCallOf(group));
       }
     }),
     storeForcedSensors: assign(({ event }) => {
@@ -158,7 +159,7 @@ export const arrivalsMachine = setup({
       const recallCalls = findRecallCalls(intersection, groups, { hasEstimate: false });
       enqueue.assign({ recallCalls });
       for (const group of recallCalls) {
-        if (!context.recallCalls.includes(group)) enqueue.emit(callOf(group));
+        if (!context.recallCalls.includes(group)) enqueue.emit(internalCallOf(group));
       }
     }),
   },

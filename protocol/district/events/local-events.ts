@@ -163,6 +163,8 @@ export const facts = {
     input: Type.Enum(['preempt', 'call']),
     group: text,
     active: Type.Boolean(),
+    /** True if nobody has just pressed a button: the node places the call itself, as for a recall. */
+    isInternal: Type.Optional(Type.Boolean()),
   }),
   /** The readings of all sensors of the intersection for one sampling interval. */
   'sensors.read': Type.Object(sensorFrameFields),

@@ -60,7 +60,7 @@ const setUp = () => {
   return { read, show, demand, wait: (ms: number) => collect(() => runner.pass(ms)) };
 };
 
-const call = { type: 'lamps.input', input: 'call', group: 'east', active: true };
+const call = { type: 'lamps.input', input: 'call', group: 'east', active: true, isInternal: true };
 const calls = (events: { type: string }[]) => events.filter(({ type }) => type === 'lamps.input');
 
 test('a reported failure raises an alarm and recalls its group until it is no longer reported', () => {
