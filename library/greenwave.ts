@@ -109,6 +109,7 @@ export { nodeMachine, nodeMachines as machines } from '../machines/node.ts';
 export { coordinationMachine } from '../machines/signals/coordination/coordination.ts';
 export { timetableMachine } from '../machines/signals/coordination/timetable.ts';
 export { fallbackMachine } from '../machines/signals/fallback/fallback.ts';
+export { retimingMachine } from '../machines/signals/retiming/retiming.ts';
 export { demandMachine } from '../machines/signals/shared-intersection/demand.ts';
 export { holderMachine } from '../machines/signals/shared-intersection/holder.ts';
 export { scheduleMachine } from '../machines/signals/shared-intersection/schedule.ts';

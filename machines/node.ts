@@ -42,6 +42,7 @@ import { seedingMachine } from './signals/coordination/seeding.ts';
 import { recoverStoredPlan } from './signals/coordination/stored-plan.ts';
 import { timetableMachine } from './signals/coordination/timetable.ts';
 import { fallbackMachine } from './signals/fallback/fallback.ts';
+import { retimingMachine } from './signals/retiming/retiming.ts';
 import { demandMachine } from './signals/shared-intersection/demand.ts';
 import { holderMachine } from './signals/shared-intersection/holder.ts';
 import { scheduleMachine } from './signals/shared-intersection/schedule.ts';
@@ -134,6 +135,7 @@ const nodeChildren = {
     ...intersectionInput(node),
     file: node.planFile,
   })),
+  retiming: child(retimingMachine, ({ id }) => ({ id })),
   seeding: child(seedingMachine, ({ id, planFile }) => ({ id, file: planFile })),
   orders: child(ordersMachine, (node) => ({
     id: node.id,

@@ -410,6 +410,7 @@ describe('every event', () => {
       'clock',
       'lamps',
       'sensors',
+      'search',
       'verifier',
       'node',
     ];

@@ -1,10 +1,12 @@
 /**
  * The public `createNode`. It wraps the transport so that a node ignores echoes of its own
- * multicast messages.
+ * multicast messages, and gives the leader's search a process of its own.
  */
+
 import { createNode as assembleNode } from '../../actors/district/node/node.ts';
 import type { GreenwaveNode, NodeOptions } from '../../actors/district/node/node-types.ts';
 import { withoutEchoes } from '../../transport/echo-filter.ts';
+import { startSearchProcess } from './io/search-process.ts';
 
 /**
  * Creates a node from a transport, a store and a lamp driver connection. The node does nothing
@@ -28,4 +30,8 @@ import { withoutEchoes } from '../../transport/echo-filter.ts';
  * ```
  */
 export const createNode = (options: NodeOptions): GreenwaveNode =>
-  assembleNode({ ...options, transport: withoutEchoes(options.transport) });
+  assembleNode({
+    startSearch: startSearchProcess,
+    ...options,
+    transport: withoutEchoes(options.transport),
+  });

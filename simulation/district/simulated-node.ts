@@ -23,6 +23,7 @@ import {
 } from '../../actors/node/incarnations.ts';
 import type { AgreedDescription } from '../../machines/district/description/description-choice.ts';
 import type { NodeMachines } from '../../machines/node.ts';
+import { findAdjustments } from '../../machines/signals/retiming/adjustment-search.ts';
 import type { Alarm } from '../../protocol/alarms.ts';
 import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
 import type { MessageAuthenticator } from '../../protocol/cluster/message-authentication.ts';
@@ -231,6 +232,11 @@ export class SimulatedNode {
             if (this.#deliverReadings === deliver) this.#deliverReadings = undefined;
           },
         };
+      },
+      // The search takes no virtual time, so a run does not depend on the speed of its host.
+      startSearch: (job, done) => {
+        const timer = loop.setTimeout(() => done(findAdjustments(job)), 0);
+        return () => loop.clearTimeout(timer);
       },
       // The nodes that start with the simulation form a new district.
       ...(!this.#node && wall() < district.timing.discoveryMs && { districtWaitMs: 0 }),

@@ -1,6 +1,7 @@
 /** Records which plans the nodes of a run adopt, so that a study reports what ran. */
 
-import { MEASURED_NAME, planNameOf } from '../../machines/district/commands/plan-ids.ts';
+import { runningPlanOf } from '../../machines/district/commands/adjustments.ts';
+import { planNameOf } from '../../machines/district/commands/plan-ids.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { Simulation } from '../../simulation/district/simulation.ts';
 import type { PlanOutcome } from './plan-choice.ts';
@@ -26,11 +27,11 @@ const readPlanName = (simulation: Simulation): string | undefined => {
   for (const node of intersections.flatMap(nodesOf)) {
     const coordination = simulation.node(node).getSnapshot('coordination');
     if (!coordination || coordination.value === 'following') continue;
-    const { plan } = coordination.context.state;
+    const plan = runningPlanOf(coordination.context.state);
     if (!plan) return undefined;
     const name = planNameOf(plan);
-    if (plans.some(({ id }) => id === name)) return name;
-    return name.startsWith(MEASURED_NAME) ? MEASURED_NAME : 'computed';
+    const named = plans.some(({ id }) => id === name) ? name : 'computed';
+    return plan.adjusted ? `${named} (adjusted)` : named;
   }
   return undefined;
 };

@@ -34,7 +34,6 @@ const computed = selectNextPlan({
   term: 1,
   count: 1,
   minute: null,
-  reports: [],
 });
 const names = ['rest', 'morning', 'friday', 'party', 'quiet', 'market'];
 const plan = (id: string, hours?: NonNullable<ConfiguredPlan['hours']>): ConfiguredPlan => ({

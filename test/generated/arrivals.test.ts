@@ -68,10 +68,10 @@ given('a node', `
       [{group: p, greenS: 0, redS: 0, waitAtRedS: 0, stuckS: 0, barredS: 0, flow: 0}, {group: q,
       greenS: 0, redS: 0, waitAtRedS: 0, stuckS: 0, barredS: 0, flow: 0}, {group: r, greenS: 0,
       redS: 0, waitAtRedS: 0, stuckS: 0, barredS: 0, flow: 0}], lanes: [], steps: 0};
-      greenUtilisation = {steps: 0, uses: []}; leader = null; flowsReportedMs = null; platoons = [];
-      fullStreets = []; forecastSentMs = null; emptyForecastSentMs = null; linkUse = []; greens =
-      []; zones = []; queueStarts = []; unannounced = []; standing = []; dilemma = {exposed: [],
-      drivers: 0, vehicles: 0}; stopLineFlows = []
+      greenUtilisation = {steps: 0, waiting: 0, uses: []}; leader = null; flowsReportedMs = null;
+      platoons = []; fullStreets = []; forecastSentMs = null; emptyForecastSentMs = null; linkUse =
+      []; greens = []; zones = []; queueStarts = []; unannounced = []; standing = []; dilemma =
+      {exposed: [], drivers: 0, vehicles: 0}; stopLineFlows = []
   lamps.shown → stays; lamps.p = green; lamps.q = red
   orders.changed → stays
   orders.changed, orders x sensor l true 1 → stays; forced = [{of: l, on: true}]
@@ -86,10 +86,11 @@ given('a node without lamps', `
       counts: []}, stopLines: [], balances: [], missed: [], blind: [], turns: [], overloadedS: 0,
       observedS: 0}; sensors = []; trust = {detections: [], trusted: [], readMs: 0}; forced = [];
       recallCalls = []; hasEstimate = false; estimator = {waits: [], waitsInside: [], groups: [],
-      lanes: [], steps: 0}; greenUtilisation = {steps: 0, uses: []}; leader = null; flowsReportedMs
-      = null; platoons = []; fullStreets = []; forecastSentMs = null; emptyForecastSentMs = null;
-      linkUse = []; greens = []; zones = []; queueStarts = []; unannounced = []; standing = [];
-      dilemma = {exposed: [], drivers: 0, vehicles: 0}; stopLineFlows = []
+      lanes: [], steps: 0}; greenUtilisation = {steps: 0, waiting: 0, uses: []}; leader = null;
+      flowsReportedMs = null; platoons = []; fullStreets = []; forecastSentMs = null;
+      emptyForecastSentMs = null; linkUse = []; greens = []; zones = []; queueStarts = [];
+      unannounced = []; standing = []; dilemma = {exposed: [], drivers: 0, vehicles: 0};
+      stopLineFlows = []
   arrivals.forecast → stays
   sensors.read → sighted; silence of sighted in 3500 ms
 `);

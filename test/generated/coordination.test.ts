@@ -101,13 +101,6 @@ const starts = {
 
 /** Events by name. In a table, `wait` fires the next timer and `stall N` pauses for N ms. */
 const usual = {
-  'arrivals.counted': {
-    type: 'arrivals.counted', intersection: 'x', flows: [{ group: 'p', perHour: 900, used: 0.3 }],
-  },
-  'arrivals.tell': {
-    type: 'arrivals.tell', from: 'b', group: 'g', incarnation: 1, bytes: 100, intersection: 'x',
-    flows: [{ group: 'p', perHour: 900, used: 0.3 }],
-  },
   'clock.due': { type: 'clock.due', id: 'coordination:expiry', atMs: 0 },
   'clock.told': {
     type: 'clock.told', minute: 480, today: ['x'], yesterday: ['x'],
@@ -265,9 +258,8 @@ given('a node', `
   starts in following
     filed = 324 characters, digest 28b2aa4d8e6cb9f2; configuredPlans = 324 characters, digest
       28b2aa4d8e6cb9f2; state = {voters: [], members: []}; term = 0; count = 0; minute = null;
-      reports = []; reviews = 0
+      reviews = 0
   contract.changed → stays; timing.retryMs = 500
-  timebase.changed → stays; clockOffsetMs = 0
   enrolment.replanned → stays
     file.plans = [{id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated:
       [x], fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}], hours: {from: a, to:
@@ -302,11 +294,6 @@ given('a node', `
   replica.restored → stays
     state.voters = [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}]; state.members
       = 461 characters, digest 9845bab099f77ba6
-`);
-
-given('a node; timebase.changed', `
-  in following
-  timebase.changed → stays
 `);
 
 given('a node; enrolment.replanned', `
@@ -345,10 +332,10 @@ given('a node; enrolment.replanned, holidays none', `
 
 given('a node; election.elected', `
   in elected
-  timebase.changed → stays; says clock.ask; clockOffsetMs = 0
   election.elected → stays; says clock.ask
   election.elected, leader a → following
   election.lost → following
+  timebase.changed → stays; says clock.ask
   clock.told → stays
     minute = 480; days = {today: [x], yesterday: [x], skipped: {minute: 480, fromMinute: 1,
       toMinute: 1, today: [x], yesterday: [x]}}
@@ -369,14 +356,9 @@ given('a node; replica.restored', `
   replica.restored → stays
 `);
 
-given('a node; timebase.changed; election.elected', `
-  in elected
-  timebase.changed → stays; says clock.ask
-`);
-
 given('a node; enrolment.replanned, plans none; election.elected', `
   in elected
-  timebase.changed → stays; clockOffsetMs = 0
+  timebase.changed → stays
 `);
 
 given('a node; election.elected; clock.told, minute 720', `
@@ -510,7 +492,6 @@ given('a node; election.elected; clock.told, skipped 480 2 1 x x; replica.commit
 
 given('a node; election.elected; replica.committed; replica.answered, ticket 0; replica.committed, command plan.adopt, index 3', `
   in planned
-  timebase.changed → stays; says clock.ask; clockOffsetMs = 0
   enrolment.replanned → gathering
     file.plans = [{id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated:
       [x], fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}], hours: {from: a, to:
@@ -538,6 +519,7 @@ given('a node; election.elected; replica.committed; replica.answered, ticket 0; 
       [x], fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}], free: true}], hours:
       {from: a, to: x, days: [x]}}]; holidays = [x]
     gather of gathering in 600 ms; no review of planned
+  timebase.changed → stays; says clock.ask
   clock.told → stays
     minute = 480; days = {today: [x], yesterday: [x], skipped: {minute: 480, fromMinute: 1,
       toMinute: 1, today: [x], yesterday: [x]}}
@@ -561,8 +543,6 @@ given('a node; election.elected; replica.committed; replica.answered, ticket 0; 
     minute = 480; days = {today: [x], yesterday: [x], skipped: {minute: 480, fromMinute: 1,
       toMinute: 1, today: [x], yesterday: [x]}}
   clock.due → stays; says clock.ask
-  arrivals.tell → stays
-  arrivals.counted → stays
   replica.committed → stays
   replica.committed, term 1 → stays
   replica.committed, command district.admit b, index 2 → gathering
@@ -582,11 +562,6 @@ given('a node; election.elected; replica.committed; replica.answered, ticket 0; 
 given('a node; replica.committed, command district.admit b, term 1; election.elected, term 1; replica.committed, index 2, term 1; replica.committed, command plan.adopt, index 3, term 1', `
   in planning
   wait → planned; says clock.ask; review of planned in 60000 ms; no gather of planning
-`);
-
-given('a node; timebase.changed; election.elected; replica.committed; replica.answered, ticket 0; replica.committed, command plan.adopt, index 3', `
-  in planned
-  timebase.changed → stays; says clock.ask
 `);
 
 given('a node; enrolment.replanned; election.elected; replica.committed; replica.answered, ticket 0; replica.committed, command plan.adopt, index 3', `
@@ -610,7 +585,7 @@ given('a node; enrolment.replanned; election.elected; replica.committed; replica
 
 given('a node; enrolment.replanned, plans none; election.elected; replica.committed; replica.answered, ticket 0; replica.committed, command plan.adopt, index 3', `
   in planned
-  timebase.changed → stays; clockOffsetMs = 0
+  timebase.changed → stays
   clock.due → stays
   replica.committed, command timetable.set, index 3 → stays
   replica.committed, command plans.edit, index 3 → gathering
@@ -699,12 +674,6 @@ given('a node; replica.committed, command district.admit b, term 1; election.ele
     count = 2; minute = 480; days = {today: [x], yesterday: [x], skipped: {minute: 480, fromMinute:
       1, toMinute: 1, today: [x], yesterday: [x]}}
     gather of planning in 600 ms; no review of planned
-  arrivals.tell → stays
-    reports = [[x, {flows: [{group: p, perHour: 900, used: 0.3}], atMs: 600, history: {samples: [],
-      sampledMs: 600}}]]
-  arrivals.counted → stays
-    reports = [[x, {flows: [{group: p, perHour: 900, used: 0.3}], atMs: 600, history: {samples: [],
-      sampledMs: 600}}]]
   replica.committed, command district.admit b, index 2, term 1 → stays; says clock.ask
   replica.committed, command plan.adopt, index 3, term 1 (2) → stays; state.plan.id = plan
   replica.committed, command plan.adopt, index 3, term 1 (3) → planning

@@ -77,24 +77,25 @@ given('a node', `
     spawns 16.node.running from timebase with 534 characters, digest e290207d226cb00f
     spawns 17.node.running from timetable with 511 characters, digest 54dc7b37e817a50d
     spawns 18.node.running from coordination with 477 characters, digest c76aa12e6af00f0a
-    spawns 19.node.running from seeding with {id: b, file: {}}
-    spawns 20.node.running from orders with 492 characters, digest 6d4316c72d1e1440
-    spawns 21.node.running from calls with {id: b, intersection: x, isObserver: false, storedEnd:
+    spawns 19.node.running from retiming with {id: b}
+    spawns 20.node.running from seeding with {id: b, file: {}}
+    spawns 21.node.running from orders with 492 characters, digest 6d4316c72d1e1440
+    spawns 22.node.running from calls with {id: b, intersection: x, isObserver: false, storedEnd:
       {index: 0, term: 0}}
-    spawns 22.node.running from description with 472 characters, digest 85f1c00217179488
-    spawns 23.node.running from startup with 608 characters, digest b3b0f6209afc1f2e
-    spawns 24.node.running from reload
-    spawns 25.node.running from demand with 895 characters, digest 806f7a0d0d1db5b8
-    spawns 26.node.running from schedule with 490 characters, digest e0c1f09d04517fdb
-    spawns 27.node.running from holder with 1397 characters, digest 7d6bea97ae9f1382
-    spawns 28.node.running from arrivals with 446 characters, digest ee0ee1313a703759
-    spawns 29.node.running from fallback with 513 characters, digest d6546c46b65c45c8
-    spawns 30.node.running from mode
-    spawns 31.node.running from phases with 962 characters, digest 2ba1234f16fdf353
-    spawns 32.node.running from witness with 435 characters, digest c188ef3cac11668c
-    spawns 33.node.running from keys with {id: b, district: d, isObserver: false}
-    spawns 34.node.running from sensors with 1678 characters, digest 66500dfe994f7c79
-    spawns 35.node.running from wire with 1678 characters, digest 66500dfe994f7c79
+    spawns 23.node.running from description with 472 characters, digest 85f1c00217179488
+    spawns 24.node.running from startup with 608 characters, digest b3b0f6209afc1f2e
+    spawns 25.node.running from reload
+    spawns 26.node.running from demand with 895 characters, digest 806f7a0d0d1db5b8
+    spawns 27.node.running from schedule with 490 characters, digest e0c1f09d04517fdb
+    spawns 28.node.running from holder with 1397 characters, digest 7d6bea97ae9f1382
+    spawns 29.node.running from arrivals with 446 characters, digest ee0ee1313a703759
+    spawns 30.node.running from fallback with 513 characters, digest d6546c46b65c45c8
+    spawns 31.node.running from mode
+    spawns 32.node.running from phases with 962 characters, digest 2ba1234f16fdf353
+    spawns 33.node.running from witness with 435 characters, digest c188ef3cac11668c
+    spawns 34.node.running from keys with {id: b, district: d, isObserver: false}
+    spawns 35.node.running from sensors with 1678 characters, digest 66500dfe994f7c79
+    spawns 36.node.running from wire with 1678 characters, digest 66500dfe994f7c79
   node.failed → failSafe
     stops 0.node.running
     stops 1.node.running
@@ -132,6 +133,7 @@ given('a node', `
     stops 33.node.running
     stops 34.node.running
     stops 35.node.running
+    stops 36.node.running
     says node.failed {reason: a reason}
   node.stop → stopped
     stops 0.node.running
@@ -170,6 +172,7 @@ given('a node', `
     stops 33.node.running
     stops 34.node.running
     stops 35.node.running
+    stops 36.node.running
     is done
   xstate.error.actor.wire → failSafe
     stops 0.node.running
@@ -208,6 +211,7 @@ given('a node', `
     stops 33.node.running
     stops 34.node.running
     stops 35.node.running
+    stops 36.node.running
     says node.failed {reason: a reason}
 `);
 

@@ -31,6 +31,7 @@ const CLUSTER = { cluster: 'library/cluster.ts' };
 const PROGRAMS = [
   'runtime/district/io/district-program.ts',
   'runtime/district/io/io-program.ts',
+  'runtime/district/io/search-program.ts',
   'xstate-tools/test-generator/command/module-job.ts',
   'xstate-tools/test-generator/command/vitest-program.ts',
 ];

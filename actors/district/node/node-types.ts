@@ -29,6 +29,7 @@ import type { Answer } from '../../requests/request-client.ts';
 import type { OpenLamps } from '../io/lamps.ts';
 import type { OpenSensors } from '../io/sensors.ts';
 import type { Store } from '../io/store.ts';
+import type { StartSearch } from '../io/timing-search.ts';
 import type { BusListener } from '../node-bus.ts';
 import type { CommandOutcome } from './command-submitter.ts';
 
@@ -53,6 +54,8 @@ export interface NodeOptions extends ClusterNodeOptions {
    * its plan.
    */
   readonly sensors?: OpenSensors;
+  /** Runs the leader's search for adjustments of the plan. Defaults to a process of its own. */
+  readonly startSearch?: StartSearch;
   /**
    * Replaces the `phases` machine where an external controller times the signals, as under
    * `greenwave ntcip`. The actor gets the input and the events of that machine.

@@ -2,6 +2,7 @@
  * Adds to the cluster's wiring what a district's node needs: its lamps and sensors, the time of day,
  * the cabinet's verifier and the journal.
  */
+
 import { tentativeState } from '../../../machines/cluster/consensus/replica-state.ts';
 import { storeStatusOf } from '../../../machines/district/description/startup.ts';
 import { districtStateMachine } from '../../../machines/district/state-machine.ts';
@@ -20,6 +21,7 @@ import { VERIFIED_MACHINES, type Verifier } from '../command-verification/comman
 import type { DriverSupport } from '../io/driver-support.ts';
 import { lampsActor, lampsEvents } from '../io/lamps.ts';
 import { noSensors, sensorsActor } from '../io/sensors.ts';
+import { connectSearch } from '../io/timing-search.ts';
 import type { NodeBus } from '../node-bus.ts';
 import { HostTime } from '../time/host-time.ts';
 import { MajorityClock } from '../time/majority-clock.ts';
@@ -75,6 +77,8 @@ export const createNodeWiring = (
     return command === event.command ? event : { ...event, command };
   };
   const writeJournal = (line: JournalLine) => options.journal?.(line);
+  const logError = (message: string) =>
+    writeJournal({ t: wall(), node: id, kind: 'error', message });
   const input = createNodeInput(options, cabinet);
   const stateOf: GetSnapshot = (name) => cluster.getSnapshot(name);
   const publishAs = (by: string) => (event: { readonly type: string }) => cluster.send(event, by);
@@ -109,7 +113,7 @@ export const createNodeWiring = (
     filter: cabinet?.verifier && verify,
     complete: stamp,
     trace,
-    logError: (message) => writeJournal({ t: wall(), node: id, kind: 'error', message }),
+    logError,
   });
   // The bus of this node carries a district's events, which the cluster's types do not list.
   const watch = cluster.watch as NodeBus['watch'];
@@ -118,6 +122,8 @@ export const createNodeWiring = (
     hostTime.onEvent(event);
   });
   const { supervisor, send, sendMessage, onStop } = cluster;
+  if (options.startSearch)
+    connectSearch(options.startSearch, { watch, onStop, deliver: publishAs('search'), logError });
   return {
     cluster,
     supervisor,

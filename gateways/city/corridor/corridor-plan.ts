@@ -87,7 +87,6 @@ export const planCorridor = (parts: CorridorParts): Pick<CorridorPlan, 'cycleS' 
         intersection,
         splits,
         windows: computeStageWindows(intersection, splits),
-        flows: undefined,
       },
     ];
   });

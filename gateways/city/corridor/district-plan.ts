@@ -59,7 +59,6 @@ export const computeOwnPlan = (
     days,
     term: 0,
     count: 0,
-    reports: [],
     needsCommonCycle: true,
   });
 

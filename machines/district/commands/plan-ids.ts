@@ -66,14 +66,11 @@ const CORRIDOR_PREFIX = /^corridor:/;
  */
 export const hasCorridorPlan = ({ plan }: State): boolean => CORRIDOR_PREFIX.test(plan?.id ?? '');
 
-/** The name of a plan that a leader computed from measured flows. */
-export const MEASURED_NAME = 'measured';
 /**
- * The name of such a plan if intersections stretch their green intervals to its splits. It is a
- * name and not a field, because stored plans have it, and the previous release rejects a plan with a
- * new field.
+ * The name under which earlier leaders stored a plan whose intersections stretch their green intervals
+ * to its splits. An operator's copy of such a plan may still run.
  */
-export const STRETCHING_NAME = `${MEASURED_NAME}.timetables`;
+export const STRETCHING_NAME = 'measured.timetables';
 
 /** True for a plan of that name, and for a plan that an operator derived from it. */
 export const allowsStretching = ({ id }: Plan): boolean => id.startsWith(STRETCHING_NAME);

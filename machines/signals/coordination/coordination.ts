@@ -1,13 +1,8 @@
 /**
  * Proposes the district's signal plan while this node is the leader (`plan-selection.ts` selects
  * the plan). A plan is proposed when an intersection is added or removed, when the schedule in
- * force calls for another, when measured traffic makes another plan clearly better, and when
- * a plan that an operator runs by hand has expired.
- *
- * Plan changes are kept rare, because each change disrupts coordination for one or two cycles:
- * - The active plan is never proposed again.
- * - A plan computed from measured traffic must clearly reduce the expected delay, and the previous
- *   plan must have been active for five minutes.
+ * force calls for another, and when a plan that an operator runs by hand has expired. The active plan
+ * is never proposed again. `retiming.ts` adjusts it to the measured traffic.
  *
  * A corridor plan, which is shared with other districts, must be renewed. Half an hour after the
  * last renewal, the leader selects a new plan, because the client that adopted the corridor plan
@@ -23,19 +18,16 @@
 
 import { assertEvent, assign, enqueueActions, setup } from 'xstate';
 import type { Timing } from '../../../protocol/cluster/timing.ts';
-import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/district/events/event.ts';
+import type { Emitted, FactOf } from '../../../protocol/district/events/event.ts';
 import { createAdoptCommand, planOf } from '../../../protocol/district/log/free-plans.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
-import { withPair } from '../../collections/immutable-map.ts';
 import { hasCorridorPlan, isPlanReleased } from '../../district/commands/plan-ids.ts';
 import { changesPlanSet } from '../../district/commands/plan-set.ts';
 import { type PlanFile, readPlanFile, resolvePlans } from '../../district/commands/plan-sources.ts';
 import { deriveFrom } from '../../district/proposals/derived-commands.ts';
 import { applyEventToState, initialState } from '../../district/replicated-state/apply-command.ts';
-import { addReport } from './flow-history.ts';
 import {
   coversDistrict,
-  findBetterPlan,
   isSamePlan,
   isTimedChangeDue,
   type PlanningState,
@@ -43,7 +35,6 @@ import {
   releaseExpiredPlan,
   selectDesiredPlan,
   selectNextPlan,
-  servesIntersection,
 } from './plan-selection.ts';
 
 export interface CoordinationInput {
@@ -60,32 +51,24 @@ export interface Context extends CoordinationInput, PlanningState {
   readonly reviews: number;
 }
 
-export type Events =
-  | FactOf<
-      | 'election.elected'
-      | 'election.lost'
-      | 'replica.committed'
-      | 'replica.restored'
-      | 'replica.answered'
-      | 'contract.changed'
-      | 'enrolment.replanned'
-      | 'clock.told'
-      | 'clock.due'
-      | 'timekeeper.synced'
-      | 'timebase.changed'
-      | 'arrivals.counted'
-    >
-  | InboundMessageOf<'arrivals.tell'>;
+export type Events = FactOf<
+  | 'election.elected'
+  | 'election.lost'
+  | 'replica.committed'
+  | 'replica.restored'
+  | 'replica.answered'
+  | 'contract.changed'
+  | 'enrolment.replanned'
+  | 'clock.told'
+  | 'clock.due'
+  | 'timekeeper.synced'
+  | 'timebase.changed'
+>;
 
-/** Interval at which the leader checks whether another plan would be better. */
+/** Interval at which the leader checks whether another plan is due. */
 const REVIEW_INTERVAL_MS = 60_000;
 const MINUTES_PER_DAY = 1440;
 const EXPIRY_TIMER_ID = 'coordination:expiry';
-/**
- * Minimum time for which a plan stays active before a plan computed from measured traffic may
- * replace it. Counted in plan checks, which run once a minute.
- */
-const REVIEWS_BEFORE_CHANGE_MIN = 5;
 /**
  * A plan for a corridor through several districts expires unless it is renewed within this many
  * plan checks, which run once a minute.
@@ -101,8 +84,8 @@ const createAdoptRequest = (plan: Plan | null, { state, count: ticket }: Plannin
 
 /**
  * Selects the district's signal plan while this node is the leader, and proposes it with a
- * `replica.request` event. Reviews the plan once a minute against the time of day and the measured
- * traffic. The plans of the input `file` count until the district has loaded its plans.
+ * `replica.request` event. Reviews the plan once a minute against the time of day.
+ * The plans of the input `file` count until the district has loaded its plans.
  *
  * @example
  * ```ts
@@ -190,28 +173,11 @@ export const coordinationMachine = setup({
     }),
     recordTerm: assign(({ event }) => {
       assertEvent(event, 'election.elected');
-      return { term: event.term, count: 0, reports: [] };
+      return { term: event.term, count: 0 };
     }),
     recordTimeOfDay: assign(({ event }) => {
       assertEvent(event, 'clock.told');
       return readTimeOfDay(event);
-    }),
-    /**
-     * Records an intersection's traffic flows. Ignores reports from nodes that do not control that
-     * intersection.
-     */
-    recordFlows: assign(({ context, event }) => {
-      assertEvent(event, ['arrivals.tell', 'arrivals.counted']);
-      const { intersection, flows, at: atMs } = event;
-      const node = event.type === 'arrivals.tell' ? event.from : context.id;
-      if (!servesIntersection(context.state, node, intersection)) return {};
-      const previous = context.reports.find(([id]) => id === intersection)?.[1];
-      const report = addReport(previous, { flows, atMs });
-      return { reports: withPair(context.reports, intersection, report) };
-    }),
-    recordTimeBase: assign(({ event }) => {
-      assertEvent(event, 'timebase.changed');
-      return { clockOffsetMs: event.planOffsetMs ?? 0 };
     }),
     requestTimeOfDay: enqueueActions(({ context, enqueue }) => {
       // The answer also ends a plan that a removed schedule has left behind.
@@ -246,14 +212,8 @@ export const coordinationMachine = setup({
       // the leader could adopt a signal plan whose scheduled period is about to end.
       const minute = context.minute === null ? null : (context.minute + 1) % MINUTES_PER_DAY;
       const planning = { ...context, minute, count: context.count + 1 };
-      const isDue = context.reviews >= REVIEWS_BEFORE_CHANGE_MIN;
-      const isExpired = reviews === CORRIDOR_EXPIRY_REVIEWS && hasCorridorPlan(context.state);
-      const selectPlan = () => {
-        if (isExpired) return selectNextPlan(planning);
-        // A plan whose time is over must not become the start of a retiming.
-        return isDue && !isTimedChangeDue(planning) ? findBetterPlan(planning) : null;
-      };
-      const request = createAdoptRequest(selectPlan(), planning);
+      if (reviews < CORRIDOR_EXPIRY_REVIEWS || !hasCorridorPlan(context.state)) return;
+      const request = createAdoptRequest(selectNextPlan(planning), planning);
       if (!request) return;
       enqueue.assign({ count: planning.count });
       enqueue.emit(request);
@@ -269,7 +229,6 @@ export const coordinationMachine = setup({
     term: 0,
     count: 0,
     minute: null,
-    reports: [],
     reviews: 0,
   }),
   initial: 'following',
@@ -278,7 +237,6 @@ export const coordinationMachine = setup({
       description: 'Applies new timing parameters.',
       actions: assign({ timing: ({ event }) => event.timing }),
     },
-    'timebase.changed': { description: 'Records the time base.', actions: 'recordTimeBase' },
     'replica.committed': { description: 'Applies a committed entry.', actions: 'applyEntry' },
     'replica.restored': {
       description: 'Restores the state from a snapshot.',
@@ -307,7 +265,7 @@ export const coordinationMachine = setup({
       on: {
         'timebase.changed': {
           description: 'The time base has changed: asks for the time of day again.',
-          actions: ['recordTimeBase', 'requestTimeOfDay'],
+          actions: 'requestTimeOfDay',
         },
         'clock.told': { description: 'Records the time of day.', actions: 'recordTimeOfDay' },
         'replica.committed': [
@@ -408,7 +366,7 @@ export const coordinationMachine = setup({
       entry: 'requestTimeOfDay',
       after: {
         review: {
-          description: 'Review interval (one minute): proposes a better plan, if any.',
+          description: 'Review interval (one minute): replaces a corridor plan that has expired.',
           target: 'planned',
           reenter: true,
           actions: 'reviewPlan',
@@ -417,7 +375,7 @@ export const coordinationMachine = setup({
       on: {
         'timebase.changed': {
           description: 'The time base has changed: asks for the time of day again.',
-          actions: ['recordTimeBase', 'requestTimeOfDay'],
+          actions: 'requestTimeOfDay',
         },
         'clock.told': [
           {
@@ -439,14 +397,6 @@ export const coordinationMachine = setup({
           description: 'The plans of the district file have changed.',
           target: 'gathering',
           actions: 'replacePlans',
-        },
-        'arrivals.tell': {
-          description: 'Records the traffic flows that a peer has measured.',
-          actions: 'recordFlows',
-        },
-        'arrivals.counted': {
-          description: 'Records the traffic flows that this node has measured.',
-          actions: 'recordFlows',
         },
         'replica.committed': [
           {

@@ -1,7 +1,7 @@
 /**
  * Computes when each signal group of an intersection is green under the splits of a plan, relative
- * to the start of the intersection's cycle. Pure helper functions for `plan-builder.ts`,
- * `offsets.ts` and `delay-estimate.ts`.
+ * to the start of the intersection's cycle. Pure helper functions for `plan-builder.ts` and
+ * `offsets.ts`.
  */
 import type { Intersection, Stage } from '../../../protocol/district/district.ts';
 import type { IntersectionPlan } from '../../../protocol/district/plan.ts';
@@ -47,7 +47,7 @@ export const computeStageWindows = (
  * Returns the green time that a stage adds to one of its signal groups. It is negative if the
  * group's intergreen is longer than the split, and so begins in an earlier stage.
  */
-export const computeStageGreenS = ({ splitS, entry, exit }: StageWindow, group: string): number =>
+const computeStageGreenS = ({ splitS, entry, exit }: StageWindow, group: string): number =>
   splitS - ((entry.entriesMs.get(group) ?? 0) + (exit.exitsMs.get(group) ?? 0)) / 1000;
 
 /** Returns the green windows of signal group `group` in one cycle of `cycleS`. */

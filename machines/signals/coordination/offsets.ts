@@ -1,6 +1,6 @@
 /**
- * Computes the offsets of a plan. Green bands are assigned to one corridor at a time, starting with
- * the busiest. Where corridors cross, all intersections that are already coordinated with each
+ * Computes the offsets of a plan. Green bands are assigned to one corridor at a time.
+ * Where corridors cross, all intersections that are already coordinated with each
  * other are shifted together. Pure helper functions for `plan-builder.ts`.
  *
  * All corridors share one cycle length. With a cycle length per corridor, an intersection on two
@@ -10,20 +10,15 @@ import { mod } from '../../../protocol/arithmetic.ts';
 import type { Intersection, Link } from '../../../protocol/district/district.ts';
 import type { IntersectionPlan } from '../../../protocol/district/plan.ts';
 import { greenGroupsOf, streetOf } from '../../../protocol/district/queries.ts';
-import type { Flows } from '../intersection-model/lane-groups.ts';
 import { type BandStop, type GreenWindow, maximiseBandwidth } from './bandwidth.ts';
 import type { Corridor } from './corridors.ts';
 import { computeGreenWindows, type StageWindow } from './green-windows.ts';
 
-/**
- * An intersection with its planned splits, the start and green time of each stage, and its measured
- * flows.
- */
+/** An intersection with its planned splits, and the start and green time of each stage. */
 export interface SplitIntersection {
   readonly intersection: Intersection;
   readonly splits: IntersectionPlan['splits'];
   readonly windows: readonly StageWindow[];
-  readonly flows: Flows | undefined;
 }
 
 /**
@@ -42,10 +37,10 @@ export const computePlanOffsets = (
    * it. Members of a set share the same array.
    */
   const coordinatedSets = new Map(planned.map(({ intersection: { id } }) => [id, [id]]));
-  for (const corridor of sortByFlow(corridors, intersections)) {
+  for (const corridor of corridors) {
     for (const segment of splitAtCoordinated(corridor, coordinatedSets)) {
-      const { stops, ratio } = buildBandStops(segment, { intersections, offsets, cycleS });
-      const { offsetsS } = maximiseBandwidth(stops, cycleS, ratio);
+      const stops = buildBandStops(segment, { intersections, offsets, cycleS });
+      const { offsetsS } = maximiseBandwidth(stops, cycleS);
       const mergedSet = segment.stops.flatMap((stop, k) => {
         const others = coordinatedSets.get(stop) ?? [];
         for (const id of others) offsets.set(id, (offsets.get(id) ?? 0) + (offsetsS[k] ?? 0));
@@ -66,28 +61,6 @@ export const computePlanOffsets = (
 };
 
 type IntersectionsById = ReadonlyMap<string, SplitIntersection>;
-
-const sortByFlow = (
-  corridors: readonly Corridor[],
-  intersections: IntersectionsById,
-): Corridor[] => {
-  const flow = ({ out, back }: Corridor) =>
-    sumFlows(out, intersections) + sumFlows(back, intersections);
-  const flows = new Map(corridors.map((corridor) => [corridor, flow(corridor)]));
-  return [...corridors].sort((a, b) => (flows.get(b) ?? 0) - (flows.get(a) ?? 0));
-};
-
-/** Returns the total flow at the downstream ends of the links, in vehicles per hour. */
-const sumFlows = (links: readonly Link[], intersections: IntersectionsById): number =>
-  links.reduce(
-    (sum, { to, toGroups = [] }) =>
-      sum +
-      toGroups.reduce(
-        (all, group) => all + (intersections.get(to)?.flows?.get(group)?.perHour ?? 0),
-        0,
-      ),
-    0,
-  );
 
 /**
  * Splits a corridor into segments, so that no segment contains two intersections whose relative
@@ -124,10 +97,10 @@ const buildBandStops = (
     offsets: ReadonlyMap<string, number>;
     cycleS: number;
   },
-): { stops: BandStop[]; ratio: number } => {
+): BandStop[] => {
   const isTwoWay = back.length > 0;
   let [outS, backS] = [0, 0];
-  const stops = ids.map((id, k): BandStop => {
+  return ids.map((id, k): BandStop => {
     const green = (before: Link | undefined, after: Link | undefined) =>
       findThroughGreen(id, { before, after }, network);
     const [before, inbound] = [out[k - 1], back[k - 1]];
@@ -136,17 +109,12 @@ const buildBandStops = (
     const outbound = { out: green(before, out[k]), outS };
     return isTwoWay ? { ...outbound, back: green(back[k], inbound), backS } : outbound;
   });
-  const [outFlow, backFlow] = [
-    sumFlows(out, network.intersections),
-    sumFlows(back, network.intersections),
-  ];
-  return { stops, ratio: outFlow > 0 && backFlow > 0 ? backFlow / outFlow : 1 };
 };
 
 /**
  * Returns the green window for traffic that arrives on link `before` and leaves on link `after`. If
- * several signal groups serve that traffic, uses the one with the highest flow. At the start of a
- * corridor, straight traffic is preferred if the flows are equal or unknown.
+ * several signal groups serve that traffic, uses the longest green. At the start of a corridor,
+ * straight traffic is preferred.
  */
 const findThroughGreen = (
   id: string,
@@ -157,7 +125,7 @@ const findThroughGreen = (
     cycleS,
   }: { intersections: IntersectionsById; offsets: ReadonlyMap<string, number>; cycleS: number },
 ): GreenWindow => {
-  const { windows = [], flows, intersection } = intersections.get(id) ?? {};
+  const { windows = [], intersection } = intersections.get(id) ?? {};
   const first = windows[0] ? greenGroupsOf(windows[0].stage) : [];
   const from = before?.toGroups;
   const into = after?.fromGroups;
@@ -166,16 +134,12 @@ const findThroughGreen = (
   const greens = (groups ?? first).flatMap((group) =>
     computeGreenWindows(windows, group, cycleS).map((green) => ({
       green,
-      flow: flows?.get(group)?.perHour ?? 0,
       straightness: Number(straight.includes(group)),
     })),
   );
   const best = greens.reduce(
-    (a, b) =>
-      (b.flow - a.flow || b.straightness - a.straightness || b.green.lengthS - a.green.lengthS) > 0
-        ? b
-        : a,
-    { green: { fromS: 0, lengthS: 0 }, flow: -1, straightness: 0 },
+    (a, b) => ((b.straightness - a.straightness || b.green.lengthS - a.green.lengthS) > 0 ? b : a),
+    { green: { fromS: 0, lengthS: 0 }, straightness: -1 },
   );
   return { ...best.green, fromS: best.green.fromS + (offsets.get(id) ?? 0) };
 };

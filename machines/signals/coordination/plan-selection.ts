@@ -5,9 +5,7 @@
  * A plan that an operator selected stays active until the operator returns to automatic selection.
  * Otherwise the plan that is due runs, wherever it can (`configured-plans.ts`). If none is due,
  * the leader starts with the default plan, or else with the existing
- * programs (`signal-control/plans/existing-timing.ts`). Other intersections get a computed timing. It
- * switches to another plan once measured flows promise clearly less delay. A district with existing
- * programs gets there in small steps (`plan-refinement.ts`). One without gets a whole new plan.
+ * programs (`signal-control/plans/existing-timing.ts`). Other intersections get a computed timing.
  *
  * Plans are compared by content, because several configured plans may be identical, and the active
  * plan must not be adopted again under another id. Only its id says where the active plan came
@@ -16,48 +14,28 @@
 
 import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Days } from '../../../protocol/district/calendar.ts';
-import type { Intersection } from '../../../protocol/district/district.ts';
 import type { FactOf } from '../../../protocol/district/events/event.ts';
 import { planOf } from '../../../protocol/district/log/free-plans.ts';
 import type { State } from '../../../protocol/district/log/log-commands.ts';
 import { intersectionsOf } from '../../../protocol/district/log/roster.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
-import { followsPlan, nodesOf } from '../../../protocol/district/queries.ts';
-import type {
-  ExclusionReason,
-  RetimingExclusion,
-} from '../../../protocol/district/status/retiming-exclusion.ts';
-import type { Pairs } from '../../collections/immutable-map.ts';
 import {
   appendSuffix,
   isAutomaticPlan,
   isPlanReleased,
   isSelectionOf,
-  MEASURED_NAME,
   markPlanReleased,
   operatorPlanOf,
-  planNameOf,
-  STRETCHING_NAME,
   suffixOf,
 } from '../../district/commands/plan-ids.ts';
 import type { PlanSources } from '../../district/commands/plan-sources.ts';
 import {
   assemblePlan,
   existingTimingOf,
-  keepsExistingActuation,
   listTimings,
 } from '../signal-control/plans/existing-timing.ts';
-import { findObstacle } from './adjustable.ts';
 import { findDefaultPlan, findDuePlan } from './configured-plans.ts';
-import { estimateDelayS, type MeasuredFlows } from './delay-estimate.ts';
-import {
-  computeDesignFlows,
-  isWellMeasured,
-  REPORT_AGE_MAX_MS,
-  type TrafficReport,
-} from './flow-history.ts';
 import { buildPlan } from './plan-builder.ts';
-import { refinePlan } from './plan-refinement.ts';
 
 export interface PlanningState extends PlanSources {
   readonly term: number;
@@ -69,10 +47,6 @@ export interface PlanningState extends PlanSources {
    * run every day can be selected by time of day.
    */
   readonly days?: Days | undefined;
-  /** The latest traffic report of each intersection. */
-  readonly reports: Pairs<TrafficReport>;
-  /** The time in which the plan's cycles count, minus the node's clock, once it is known. */
-  readonly clockOffsetMs?: number;
   /** True if a computed plan must have one cycle, as a corridor through several districts needs. */
   readonly needsCommonCycle?: boolean;
 }
@@ -86,12 +60,6 @@ export const readTimeOfDay = ({
   minute,
   days: today && yesterday && { today, yesterday, ...(skipped && { skipped }) },
 });
-
-/**
- * Minimum fraction of the delay that a whole new plan must save. A plan change disrupts one or two
- * cycles, and the delay estimate is rough.
- */
-const DELAY_SAVING_MIN = 0.1;
 
 /**
  * True if the plan times exactly the district's intersections, except those that a corridor plan
@@ -134,10 +102,6 @@ export const releaseExpiredPlan = (state: State, wallMs: number | undefined): Pl
   return plan && isExpired ? markPlanReleased(plan) : undefined;
 };
 
-/** True if the plan was computed from measured flows. A new leader keeps such a plan. */
-const isMeasured = (plan: Plan): boolean =>
-  [MEASURED_NAME, STRETCHING_NAME].includes(planNameOf(plan));
-
 /** Appends the leader's term and a sequence number to the id of a configured plan. */
 const withSuffix = (plan: Plan | undefined, { term, count }: PlanningState): Plan | undefined =>
   plan && { ...plan, id: appendSuffix(plan.id, `t${term}.${count}`) };
@@ -178,7 +142,7 @@ const selectInitialPlan = (planning: PlanningState): Plan => {
   const untimed = filed.find(({ hours }) => !hours);
   return (
     withSuffix(findDefaultPlan(planning), planning) ??
-    withExistingTimings(planning, buildPlan(state, `t${term}.${count}`, new Map(), untimed))
+    withExistingTimings(planning, buildPlan(state, `t${term}.${count}`, untimed))
   );
 };
 
@@ -198,12 +162,8 @@ const withExistingTimings = ({ state, needsCommonCycle }: PlanningState, compute
 };
 
 /** Selects the plan to adopt when there is no active plan or the active plan must be replaced. */
-export const selectNextPlan = (planning: PlanningState): Plan => {
-  const due = selectDuePlan(planning);
-  if (due) return due;
-  const first = selectInitialPlan(planning);
-  return findBetterPlan(planning, first) ?? first;
-};
+export const selectNextPlan = (planning: PlanningState): Plan =>
+  selectDuePlan(planning) ?? selectInitialPlan(planning);
 
 /** Selects the plan that should be active, preferring the current plan. */
 export const selectDesiredPlan = (planning: PlanningState): Plan => {
@@ -216,103 +176,5 @@ export const selectDesiredPlan = (planning: PlanningState): Plan => {
   const due = selectDuePlan(planning);
   if (due) return isSamePlan(current, due) ? current : due;
   if (isLeftOver(current, planning) || isPlanReleased(current)) return selectNextPlan(planning);
-  if (isMeasured(current)) return current;
   return isSamePlan(current, selectInitialPlan(planning)) ? current : selectNextPlan(planning);
 };
-
-const hasExistingTimings = (state: State): boolean => intersectionsOf(state).some(existingTimingOf);
-
-const nameMeasuredPlan = (state: State): string =>
-  hasExistingTimings(state) ? STRETCHING_NAME : MEASURED_NAME;
-
-/** Returns why measured flows must not change any part of a plan, if that is so. */
-const findPlanObstacle = (planning: PlanningState, plan: Plan): ExclusionReason | undefined => {
-  if (isOperatorPlan(plan, planning.state)) return 'operatorPlan';
-  if (selectDuePlan(planning)) return 'timeOfDayPlan';
-  if (plan.intersections.some(({ free }) => free)) return 'freePlan';
-  // Actuated coordination adapts its greens by itself, which the delay estimate cannot model.
-  return plan.intersections.some(({ coordinated }) => coordinated)
-    ? 'actuatedCoordination'
-    : undefined;
-};
-
-/** Lists the intersections whose timing `findBetterPlan` keeps whatever their traffic, by reason. */
-export const listRetimingExclusions = (planning: PlanningState): RetimingExclusion[] => {
-  const { state } = planning;
-  const plan = planOf(state);
-  if (!plan) return [];
-  const planObstacle = findPlanObstacle(planning, plan);
-  const timings = listTimings({ ...plan, id: nameMeasuredPlan(state) });
-  const measured = new Set(listRecentReports(planning).map(([id]) => id));
-  const isRefined = hasExistingTimings(state);
-  const findReason = (intersection: Intersection): ExclusionReason | undefined => {
-    const timing = timings.find(({ id }) => id === intersection.id);
-    if (!followsPlan(intersection)) return 'controlMode';
-    if (planObstacle) return planObstacle;
-    // A whole new plan also times the intersections without measurements.
-    if (!isRefined) return measured.size > 0 ? undefined : 'noMeasurements';
-    if (keepsExistingActuation(intersection, plan)) return 'actuatedProgram';
-    const obstacle = timing && findObstacle(intersection, timing);
-    return obstacle ?? (measured.has(intersection.id) ? undefined : 'noMeasurements');
-  };
-  const byReason = new Map<ExclusionReason, string[]>();
-  for (const intersection of intersectionsOf(state)) {
-    const reason = findReason(intersection);
-    if (reason) byReason.getOrInsert(reason, []).push(intersection.id);
-  }
-  return [...byReason].map(([reason, ids]) => ({ reason, intersections: ids.sort() }));
-};
-
-/**
- * Computes a plan from measured flows. Returns it if it is expected to cause clearly less delay
- * than `plan`, which defaults to the active plan. Returns null otherwise.
- */
-export const findBetterPlan = (
-  planning: PlanningState,
-  plan = planOf(planning.state),
-): Plan | null => {
-  const { state, term, count } = planning;
-  const reports = listRecentReports(planning);
-  if (!plan || findPlanObstacle(planning, plan)) return null;
-  if (reports.length === 0) return null;
-  const id = appendSuffix(nameMeasuredPlan(state), `t${term}.${count}`);
-  if (hasExistingTimings(state)) return findRefinedPlan(planning, plan, id);
-  const measured: MeasuredFlows = new Map(
-    reports.map(([of, { flows }]) => [of, new Map(flows.map((one) => [one.group, one]))]),
-  );
-  const candidate = buildPlan(state, id, measured, plan);
-  const currentDelayS = estimateDelayS(state, plan, measured);
-  const candidateDelayS = estimateDelayS(state, candidate, measured);
-  return currentDelayS !== null &&
-    candidateDelayS !== null &&
-    candidateDelayS <= (1 - DELAY_SAVING_MIN) * currentDelayS
-    ? candidate
-    : null;
-};
-
-/** Adjusts a plan that started from existing timings. */
-const findRefinedPlan = (planning: PlanningState, plan: Plan, id: string): Plan | null => {
-  const { state } = planning;
-  const reports = listRecentReports(planning);
-  return refinePlan(state, plan, {
-    id,
-    measured: new Map(reports.map(([of, report]) => [of, computeDesignFlows(report)])),
-    wellMeasured: new Set(reports.flatMap(([of, report]) => (isWellMeasured(report) ? of : []))),
-    configured: withSuffix(findDefaultPlan(planning), planning),
-    nowS: estimateCycleTimeS(planning),
-  });
-};
-
-/** Estimates cycle time from the latest report, which is half a minute old on average. */
-const estimateCycleTimeS = ({ reports, clockOffsetMs = 0 }: PlanningState): number =>
-  (Math.max(...reports.map(([, { atMs }]) => atMs)) + clockOffsetMs) / 1000 + 30;
-
-const listRecentReports = ({ reports, state }: PlanningState): Pairs<TrafficReport> => {
-  const served = new Set(intersectionsOf(state).map(({ id }) => id));
-  const latestMs = Math.max(...reports.map(([, { atMs }]) => atMs));
-  return reports.filter(([id, { atMs }]) => served.has(id) && atMs >= latestMs - REPORT_AGE_MAX_MS);
-};
-
-/** True if `node` controls the intersection and may therefore report its traffic. */
-export const servesIntersection = (state: State, node: string, intersection: string): boolean =>
-  intersectionsOf(state).some((one) => one.id === intersection && nodesOf(one).includes(node));

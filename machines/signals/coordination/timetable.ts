@@ -86,7 +86,6 @@ const selectOwnPlan = (context: Context, time: FactOf<'clock.told'>): Plan | und
     state: running ? withPlan(state, running) : state,
     term: 0,
     count: count + 1,
-    reports: [],
   };
   const isDue = !planning.state.plan || released || isTimedChangeDue(planning);
   return isDue ? selectDesiredPlan(planning) : undefined;

@@ -85,7 +85,7 @@ type GroupCapacity = Omit<LaneGroup, 'perHour' | 'ratio'> & { readonly saturatio
  */
 const capacityCache = new WeakMap<Intersection, Map<string, readonly GroupCapacity[]>>();
 
-const capacitiesOf = (
+export const capacitiesOf = (
   intersection: Intersection,
   stages: readonly Stage[],
 ): readonly GroupCapacity[] => {

@@ -9,6 +9,7 @@ import { nameSchema } from '../../cluster/log-commands.ts';
 import { count, recordOf, Type } from '../../schema.ts';
 import { CONTROLS, intersectionSchema } from '../district.ts';
 import { detectorAssignmentSchema } from '../lane.ts';
+import { proposedAdjustmentSchema } from '../log/adjustments.ts';
 import { stateSchema } from '../log/log-commands.ts';
 import { orderSchema } from '../log/operator-orders.ts';
 import { configuredPlanSchema, holidaysField, runningPlanSchema } from '../plan.ts';
@@ -333,6 +334,8 @@ export const facts = {
     calls: Type.Array(text),
     isDark: Type.Boolean(),
   }),
+  /** The search that the leader has requested has found adjustments of the running plan. */
+  'search.found': Type.Object({ adjustments: Type.Array(proposedAdjustmentSchema) }),
   /** The node runs a plan that it has selected without a leader, or the committed one again. */
   'timetable.selected': Type.Object({ plan: runningPlanSchema }),
   /**
@@ -408,6 +411,7 @@ export const UNJOURNALED_FACTS: ReadonlySet<string> = new Set([
   'clock.sampled',
   'timebase.changed',
   'timetable.selected',
+  'search.found',
   'description.checked',
   'description.compared',
   'node.fileChanged',

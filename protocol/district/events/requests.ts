@@ -1,10 +1,12 @@
 /** Adds a district's requests to those of the cluster (`cluster/requests.ts`). */
+
 import type { lampSchema } from '../../cabinet/lamp.ts';
 import type { Bridge } from '../../cabinet/lamp-driver-lines.ts';
 import type * as Cluster from '../../cluster/requests.ts';
 import type { Static } from '../../schema.ts';
 import type { Command } from '../log/log-commands.ts';
 import type { Message } from './messages.ts';
+import type { RetimingJob } from './retiming-job.ts';
 
 export type Send<M extends Message = Message> = Cluster.Send<M>;
 export type AppendRequest = Cluster.AppendRequest<Command>;
@@ -49,13 +51,17 @@ export interface Flash {
 /** Request to the lamp driver client to disconnect gracefully. */
 export type LeaveLampsRequest = { type: 'lamps.leave' };
 
+/** Request to search for adjustments of the running plan. The response, if any, is `search.found`. */
+export type SearchRequest = { type: 'search.start'; job: RetimingJob };
+
 export type Request =
   | Exclude<Cluster.Request, { type: 'wire.send' | 'replica.request' }>
   | Send
   | AppendRequest
   | TimeOfDayRequest
   | ShowLampsRequest
-  | LeaveLampsRequest;
+  | LeaveLampsRequest
+  | SearchRequest;
 
 const requests: Record<Request['type'], true> = {
   'wire.send': true,
@@ -67,6 +73,7 @@ const requests: Record<Request['type'], true> = {
   'lamps.leave': true,
   'replica.request': true,
   'lease.ask': true,
+  'search.start': true,
 };
 /** Returns true if the event type is a request, and false for messages and local events. */
 export const isRequest = (type: string): boolean => Object.hasOwn(requests, type);

@@ -33,13 +33,15 @@ const PHASE_ROWS: PhaseRows<PhaseColumn> = {
 const CONTROL_NOTES: Readonly<Record<SignalSheet['control'], readonly string[]>> = {
   coordinated: [],
   shared: [],
-  adaptive: ['Adaptive control follows a plan only without working sensors, or under an order.'],
+  adaptive: [
+    'Adaptive control follows a plan only on a fast road, without working sensors, or under an order.',
+  ],
   actuated: ['Actuated control ignores plans.'],
   fixed: ['Fixed-time control ignores plans, and runs the signal’s own program.'],
 };
 
-const labelTiming = ({ plan, isProgram, isRunning }: SheetTiming): string =>
-  `${isProgram ? 'program ' : ''}${plan}${isRunning ? ' (running)' : ''}`;
+const labelTiming = ({ plan, isProgram, isAdjusted, isRunning }: SheetTiming): string =>
+  `${isProgram ? 'program ' : ''}${plan}${isAdjusted ? ', adjusted' : ''}${isRunning ? ' (running)' : ''}`;
 
 const tabulatePlans = ({ plans, phases: columns }: SignalSheet): SheetCell[][] => {
   const planned = new Set(plans.flatMap(({ splits }) => splits.map(({ phase }) => phase)));

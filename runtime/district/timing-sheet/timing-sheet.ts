@@ -1,4 +1,5 @@
 /** The timing sheet of a district as data, from which the CLI and the web UI make their tables. */
+import { runningPlanOf } from '../../../machines/district/commands/adjustments.ts';
 import { isManualPlan, planNameOf } from '../../../machines/district/commands/plan-ids.ts';
 import { planFromProgram } from '../../../machines/signals/signal-control/stages/splits.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
@@ -9,7 +10,12 @@ import type { State } from '../../../protocol/district/log/log-commands.ts';
 import { intersectionsOf } from '../../../protocol/district/log/roster.ts';
 import { withLabels } from '../../../protocol/district/numbers.ts';
 import { listPhaseSplits } from '../../../protocol/district/phase-splits.ts';
-import type { ConfiguredPlan, IntersectionPlan, Plan } from '../../../protocol/district/plan.ts';
+import type {
+  ConfiguredPlan,
+  IntersectionPlan,
+  Plan,
+  RunningPlan,
+} from '../../../protocol/district/plan.ts';
 import type { Timetable } from '../../../protocol/district/plan-timetable.ts';
 import { followsPlan, isShared } from '../../../protocol/district/queries.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
@@ -29,6 +35,8 @@ export interface SheetSource {
   readonly holidays?: readonly string[] | undefined;
   /** The plan in force, with its id in the log. */
   readonly running?: Plan | undefined;
+  /** That plan with the leader's adjustments. */
+  readonly adjusted?: RunningPlan | undefined;
 }
 
 /** Returns what a district has agreed on. Its file adds only the names and numbers. */
@@ -36,6 +44,7 @@ export const readSheetSource = (state: State, district: District): SheetSource =
   ...withAgreedPlans(district, state),
   intersections: withLabels({ ...district, intersections: intersectionsOf(state) }),
   running: planOf(state),
+  adjusted: runningPlanOf(state),
 });
 
 /** One signal's part of a plan. A signal that runs free has no cycle and no offset. */
@@ -44,6 +53,8 @@ export interface SheetTiming {
   readonly isRunning: boolean;
   /** True for the signal's own fixed-time program. */
   readonly isProgram?: true;
+  /** True for the leader's adjustment of the plan, which runs in its place. */
+  readonly isAdjusted?: true;
   readonly cycleS: number | null;
   /** The start of the first of `stages` in the cycle. */
   readonly offsetS: number | null;
@@ -93,6 +104,17 @@ const markRunning = (named: SheetTiming[], [running]: SheetTiming[]): SheetTimin
   return index < 0 ? [marked, ...named] : named.with(index, marked);
 };
 
+/** The leader's timing follows the one that it replaces. */
+const withAdjusted = (timings: SheetTiming[], [adjusted]: SheetTiming[]): SheetTiming[] =>
+  timings.flatMap((one) =>
+    one.isRunning && adjusted
+      ? [
+          { ...one, isRunning: false },
+          { ...adjusted, isRunning: true, isAdjusted: true },
+        ]
+      : one,
+  );
+
 const listProgram = (intersection: NumberedIntersection): SheetTiming[] => {
   const program = planFromProgram(intersection);
   const timings = program ? indexTimings(program, program.id)(intersection) : [];
@@ -100,12 +122,14 @@ const listProgram = (intersection: NumberedIntersection): SheetTiming[] => {
 };
 
 export const buildTimingSheet = (source: SheetSource): TimingSheet => {
-  const { running, holidays = [] } = source;
+  const { running, adjusted, holidays = [] } = source;
   const lookups = source.plans.map((plan) => indexTimings(plan, plan.id));
   const findRunning = running && indexTimings(running, planNameOf(running));
+  const findAdjusted = adjusted && indexTimings(adjusted, planNameOf(adjusted));
   const buildSignal = (intersection: NumberedIntersection): SignalSheet => {
     const { id, name, control = 'adaptive' } = intersection;
     const named = lookups.flatMap((find) => find(intersection));
+    const own = (adjusted?.adjusted?.includes(id) && findAdjusted?.(intersection)) || [];
     return {
       id,
       ...(name !== undefined && { name }),
@@ -114,7 +138,7 @@ export const buildTimingSheet = (source: SheetSource): TimingSheet => {
       intergreens: listOwnIntergreens(intersection),
       plans:
         isShared(intersection) || followsPlan(intersection)
-          ? markRunning(named, findRunning?.(intersection) ?? [])
+          ? withAdjusted(markRunning(named, findRunning?.(intersection) ?? []), own)
           : [...listProgram(intersection), ...named],
     };
   };

@@ -21,7 +21,6 @@ const withLongerSplits = morningPlan.intersections.map(({ splits, ...intersectio
   ...intersection,
   splits: splits.map(({ stage, splitS }) => ({ stage, splitS: splitS + 5 })),
 }));
-const flows = [{ group: 'p', perHour: 900, used: 0.3 }];
 
 export const coordination: EventDomain = {
   contextsMax: 16,
@@ -42,11 +41,6 @@ export const coordination: EventDomain = {
     'election.elected leader': ['b', 'a'],
     'clock.told minute': [480, 720],
     'clock.due id': ['coordination:expiry'],
-    'arrivals.tell from': ['b', 'a'],
-    'arrivals.tell intersection': ['x'],
-    'arrivals.tell flows': [flows],
-    'arrivals.counted intersection': ['x', 'y'],
-    'arrivals.counted flows': [flows],
   },
   events: ({ term, state }) => [
     committedEvent({ kind: 'term.open', leader: 'b' }, 1, Number(term)),

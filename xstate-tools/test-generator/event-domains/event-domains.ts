@@ -35,6 +35,7 @@ import { progress } from './progress.ts';
 import { rejoin } from './rejoin.ts';
 import { replica } from './replica.ts';
 import { primary, sender } from './replicated-actor.ts';
+import { retiming } from './retiming.ts';
 import { schedule } from './schedule.ts';
 import { seeding } from './seeding.ts';
 import { startup } from './startup.ts';
@@ -61,6 +62,7 @@ export const eventDomains: Readonly<Record<MachineName, EventDomain>> = {
   timebase,
   coordination,
   timetable,
+  retiming,
   seeding,
   orders,
   calls,

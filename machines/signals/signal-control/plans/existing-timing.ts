@@ -164,6 +164,11 @@ export const findCycleGreens = (
   timing: SignalTiming,
 ): CycleGreens | undefined => findProgram(intersection, timing)?.timetable;
 
+/** True if the intersection runs its green intervals under `timing` once the leader has adjusted it. */
+export const isStretchable = (intersection: Intersection, timing: SignalTiming): boolean =>
+  // No existing program has this offset.
+  !!findCycleGreens(intersection, { ...timing, offsetS: -1, stretchesCycleGreens: true });
+
 /** Returns an intersection's timing in a plan, or its existing timing if the plan has none for it. */
 const findTiming = (intersection: Intersection, plan: Plan | null): SignalTiming | null => {
   const planned = plan?.intersections.find(({ id }) => id === intersection.id);

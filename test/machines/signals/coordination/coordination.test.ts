@@ -29,7 +29,6 @@ const planOf = (count: number): Plan =>
     term: 9,
     count,
     minute: null,
-    reports: [],
   });
 
 /** Starts the coordination machine on node n1. Each helper returns the plans that n1 proposes. */

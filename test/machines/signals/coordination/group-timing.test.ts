@@ -1,15 +1,11 @@
 /** Tests that computed and changed plans use the timing rules of each signal group. */
 import { describe, expect, test } from 'vitest';
-import { estimateDelayS } from '../../../../machines/signals/coordination/delay-estimate.ts';
 import {
   computeGreenWindows,
   computeStageWindows,
 } from '../../../../machines/signals/coordination/green-windows.ts';
 import { computeMinSplitsS } from '../../../../machines/signals/coordination/minimum-splits.ts';
-import {
-  buildPlan,
-  selectNeededStages,
-} from '../../../../machines/signals/coordination/plan-builder.ts';
+import { buildPlan } from '../../../../machines/signals/coordination/plan-builder.ts';
 import { applyPlanChanges } from '../../../../machines/signals/coordination/plan-changes.ts';
 import { checkPlan } from '../../../../protocol/district/check-intersection.ts';
 import type { Intersection } from '../../../../protocol/district/district.ts';
@@ -32,11 +28,6 @@ const planOf = (
   cycleS,
   intersections: [{ id: 'x', offsetS: 0, splits: splitsOf(splits), ...more }],
 });
-const flows = new Map([
-  ['main', { perHour: 500, used: 0 }],
-  ['side', { perHour: 300, used: 0 }],
-]);
-const measured = new Map([['x', flows]]);
 const NO_CHANGES = { offsets: [], splits: [] };
 
 /** Stage `early` starts the main street and the walk before the turn. */
@@ -70,26 +61,6 @@ test('consecutive stages share a minimum only in files that earlier releases can
   expect(checkPlan(buildPlan(stateOf(stated), 'p'), [stated])).toEqual([]);
 });
 
-test('a redundant stage stays if its neighbours would form a yellow trap', () => {
-  const stages = [
-    { id: 'both', green: ['main'], permissive: ['left'] },
-    { id: 'turn', green: ['left'] },
-    { id: 'through', green: ['main', 'walk'] },
-    { id: 'B', green: ['side'] },
-    { id: 'lead', green: ['left'] },
-  ];
-  const needed = (opposing: [string, string][]) => {
-    const turning = new Map([...flows, ['left', { perHour: 0, used: 0 }]]);
-    const intersection = junction({
-      stages: [...stages.slice(1), ...stages.slice(0, 1)],
-      opposing,
-    });
-    return selectNeededStages(intersection, turning).map(({ id }) => id);
-  };
-  expect(needed([])).not.toContain('turn');
-  expect(needed([['left', 'main']])).toContain('turn');
-});
-
 test('a computed cycle stays within the waiting limit', () => {
   expect(buildPlan(stateOf(junction()), 'p').cycleS).toBeGreaterThan(40);
   expect(buildPlan(stateOf(junction({ maxWaitS: 40 })), 'p').cycleS).toBe(40);
@@ -106,15 +77,10 @@ describe('an intersection with a half cycle and actuated coordination', () => {
   });
 
   test('keeps its settings and its stage order in a computed plan', () => {
-    const computed = buildPlan(stateOf(junction()), 'q', measured, half);
+    const computed = buildPlan(stateOf(junction()), 'q', half);
     const splits = [{ stage: 'B' }, { stage: 'A' }];
     expect(computed.intersections).toMatchObject([{ ...settings, splits }]);
     expect(checkPlan(computed, [junction()])).toEqual([]);
-  });
-
-  test('has the delay of its own cycle', () => {
-    const delayS = (plan: Plan) => estimateDelayS(stateOf(junction()), plan, measured);
-    expect(delayS(half)).toBe(delayS(planOf(60, { B: 25, A: 35 })));
   });
 });
 
@@ -122,7 +88,7 @@ test('an own cycle that is unrelated to the common cycle keeps its length', () =
   const own = planOf(120, { A: 45, B: 25 }, { cycleS: 70 });
   const changed = applyPlanChanges(own, { ...NO_CHANGES, cycleS: 100 }, [junction()]);
   expect(changed.intersections).toEqual(own.intersections);
-  expect(buildPlan(stateOf(junction()), 'q', measured, own).intersections[0]?.cycleS).toBe(70);
+  expect(buildPlan(stateOf(junction()), 'q', own).intersections[0]?.cycleS).toBe(70);
 });
 
 test('a short split keeps its length when the cycle changes', () => {

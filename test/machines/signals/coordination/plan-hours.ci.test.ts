@@ -40,7 +40,6 @@ const computed = selectNextPlan({
   term: 1,
   count: 1,
   minute: null,
-  reports: [],
 });
 
 /** Returns the computed plan with its cycle extended by `moreS` seconds. */

@@ -98,7 +98,7 @@ describe('an operator timetable', () => {
 test('the leader follows an operator timetable, and returns to the district file when it is removed', () => {
   const member = { node: 'n1', store: 's1', links: [], intersection: { ...crossroads, id: 'x1' } };
   const state: State = { voters: [], members: [member] };
-  const choice = { state, term: 1, count: 1, minute: null, reports: [] };
+  const choice = { state, term: 1, count: 1, minute: null };
   const computed = selectNextPlan({ ...choice, filed: [] });
   const slow: ConfiguredPlan = {
     id: 'slow',

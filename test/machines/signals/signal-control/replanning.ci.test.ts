@@ -17,7 +17,7 @@ const SEEDS = 20;
 const CHANGES = 20;
 
 /**
- * Builds a plan from random flows as the leader would, then randomly changes its cycle length,
+ * Builds a plan as the leader would, then randomly changes its cycle length,
  * offset and splits.
  */
 const anyPlan = (random: Random, intersection: Intersection): Plan => {
@@ -25,13 +25,7 @@ const anyPlan = (random: Random, intersection: Intersection): Plan => {
     voters: [],
     members: [{ node: 'n1', store: 's1', intersection, links: [] }],
   };
-  const flows = new Map(
-    intersection.groups.map(({ id }) => [
-      id,
-      { perHour: 2000 * random() ** 2, used: random() ** 3 },
-    ]),
-  );
-  const plan = buildPlan(state, 'p', new Map([[intersection.id, flows]]));
+  const plan = buildPlan(state, 'p');
   const longerS = random() < 0.5 ? Math.floor(60 * random()) : 0;
   const cycleS = plan.cycleS + longerS;
   return {

@@ -1,17 +1,26 @@
 /**
  * A district starts from its existing programs, and leaves them only for a timing that is better.
  */
+
 import { describe, expect, test } from 'vitest';
 import {
-  addReport,
-  type TrafficReport,
-} from '../../../../machines/signals/coordination/flow-history.ts';
+  createScope,
+  listAdjustments,
+  runningPlanOf,
+} from '../../../../machines/district/commands/adjustments.ts';
 import {
-  findBetterPlan,
-  listRetimingExclusions,
+  apply,
+  validateCommand,
+} from '../../../../machines/district/replicated-state/apply-command.ts';
+import {
   type PlanningState,
   selectNextPlan,
 } from '../../../../machines/signals/coordination/plan-selection.ts';
+import { findAdjustments } from '../../../../machines/signals/retiming/adjustment-search.ts';
+import {
+  listRetimingExclusions,
+  surveyDistrict,
+} from '../../../../machines/signals/retiming/retiming-scope.ts';
 import {
   existingTimingOf,
   findCycleGreens,
@@ -19,8 +28,15 @@ import {
 } from '../../../../machines/signals/signal-control/plans/existing-timing.ts';
 import { checkPlan } from '../../../../protocol/district/check-intersection.ts';
 import type { Group, Intersection, Link } from '../../../../protocol/district/district.ts';
-import type { Member } from '../../../../protocol/district/log/log-commands.ts';
+import type { TrafficReport } from '../../../../protocol/district/events/retiming-job.ts';
+import { toSettings } from '../../../../protocol/district/log/agreed-plans.ts';
+import { NODE_FEATURES } from '../../../../protocol/district/log/features.ts';
+import { withPlan } from '../../../../protocol/district/log/free-plans.ts';
+import type { Member, State } from '../../../../protocol/district/log/log-commands.ts';
 import type { Plan } from '../../../../protocol/district/plan.ts';
+import { sized } from '../../../size.ts';
+import { seeded } from '../../../transport/seeded-random.ts';
+import { anyMembers } from '../../any-intersection.ts';
 import {
   adopt,
   crossroads,
@@ -57,40 +73,44 @@ const planningOf = (
       store: 's',
       links,
       intersection,
+      features: [...NODE_FEATURES],
     }),
   );
   const state = { voters: [], members };
-  return { filed: [], state, term: 1, count: 1, minute: null, reports: [] };
+  return { filed: [], state, term: 1, count: 1, minute: null };
 };
 
 type Volumes = readonly [a: number, b: number];
 
-/** Reports every minute, reviews every six, and returns the first plan and each later one. */
-const runLeader = (
-  planning: PlanningState,
-  minutes: number,
-  volumesAt: (id: string, minute: number) => Volumes,
-): Plan[] => {
-  const plans = [selectNextPlan(planning)];
-  const intersections = planning.state.members.flatMap(({ intersection }) => intersection ?? []);
-  const reports = new Map<string, TrafficReport>();
-  for (let minute = 1; minute <= minutes; minute += 1) {
-    for (const { id } of intersections) {
-      const flows = volumesAt(id, minute).map((perHour, k) => ({
-        group: k === 0 ? 'a' : 'b',
-        perHour,
-        used: perHour / 1800,
-      }));
-      reports.set(id, addReport(reports.get(id), { flows, atMs: minute * 60_000 }));
-    }
-    const better =
-      minute % 6 === 0 && findBetterPlan({ ...planning, reports: [...reports] }, plans.at(-1));
-    if (better) plans.push(better);
+const reportOf = (volumes: Volumes): TrafficReport => ({
+  flows: volumes.map((perHour, k) => ({ group: k ? 'b' : 'a', perHour, used: perHour / 1800 })),
+});
+
+/** Searches once, and commits what that finds. */
+const adjust = (state: State, reports: [string, TrafficReport][]): State => {
+  const survey = surveyDistrict(state, reports);
+  if (typeof survey !== 'object') return state;
+  const adjusted = listAdjustments(state).flatMap(({ timings }) => timings);
+  return findAdjustments({ ...survey, adjusted, skipped: [] }).reduce((before, found) => {
+    const command = { kind: 'plan.adjust', ...found } as const;
+    expect(validateCommand(before, command)).toEqual([]);
+    return apply(before, command);
+  }, state);
+};
+
+/** Searches once for each period, and returns the first plan and each later timing. */
+const runLeader = (planning: PlanningState, ...periods: ((id: string) => Volumes)[]): Plan[] => {
+  const first = selectNextPlan(planning);
+  const plans = new Set([first]);
+  let state: State = withPlan(planning.state, first);
+  for (const volumesAt of periods) {
+    state = adjust(
+      state,
+      first.intersections.map(({ id }) => [id, reportOf(volumesAt(id))]),
+    );
+    plans.add(runningPlanOf(state) ?? first);
   }
-  for (const plan of plans) {
-    expect(checkPlan(plan, intersections)).toEqual([]);
-  }
-  return plans;
+  return [...plans];
 };
 
 const timingsOf = (plan: Plan | undefined) => (plan ? listTimings(plan) : []);
@@ -117,94 +137,191 @@ describe('the first plan', () => {
   });
 });
 
-describe('measured traffic', () => {
+const links = [
+  { from: 'x', to: 'y', lengthM: 280, speedMps: 14, fromGroups: ['a'], toGroups: ['a'] },
+];
+
+const measureLagS = (plan: Plan | undefined): number => {
+  const [x, y] = timingsOf(plan);
+  return ((y?.offsetS ?? 0) - (x?.offsetS ?? 0) + (x?.cycleS ?? 0)) % (x?.cycleS ?? 0);
+};
+
+describe('at signals with fixed times, measured traffic', () => {
   test('shortens the cycle of a quiet intersection, and leaves a well-timed one alone', () => {
-    const busy = withProgram('y');
-    const plans = runLeader(planningOf([withProgram('x'), busy]), 60, (id) =>
+    const busy = withProgram('y', 70);
+    const plans = runLeader(planningOf([withProgram('x'), busy]), (id) =>
       id === 'x' ? [100, 100] : [650, 650],
     );
     const [quiet, other] = timingsOf(plans.at(-1));
     expect(quiet?.cycleS).toBeLessThanOrEqual(60);
-    expect(other).toEqual({ ...existingTimingOf(busy), stretchesCycleGreens: true });
+    expect(other).toEqual(existingTimingOf(busy));
   });
 
-  test('moves the cycle by only one step in the first twenty minutes', () => {
-    expect(cyclesOf(runLeader(planningOf([withProgram('x')]), 18, () => [100, 100]))).toEqual([
-      [90],
-      [72],
-    ]);
-  });
-
-  test('gives green to the busier street, and then stops changing the plan', () => {
-    const run = (minutes: number) =>
-      runLeader(planningOf([withProgram('x')]), minutes, () => [800, 150]);
-    const [a, b] = timingsOf(run(60).at(-1))[0]?.splits ?? [];
-    expect(a?.splitS).toBeGreaterThan(1.4 * (b?.splitS ?? Number.NaN));
-    expect(run(120)).toHaveLength(run(60).length);
-  });
-
-  test('does not chase bursts that alternate between the streets', () => {
-    const bursts = (_: string, minute: number): Volumes =>
-      Math.floor(minute / 5) % 2 ? [700, 450] : [450, 700];
-    const plans = runLeader(planningOf([withProgram('x')]), 120, bursts);
-    expect(plans).toHaveLength(runLeader(planningOf([withProgram('x')]), 30, bursts).length);
-    const [a, b] = timingsOf(plans.at(-1))[0]?.splits ?? [];
-    expect(Math.abs((a?.splitS ?? 0) - (b?.splitS ?? Number.NaN))).toBeLessThanOrEqual(4);
-  });
-
-  test('returns green to a street whose traffic has grown', () => {
-    const plans = runLeader(planningOf([withProgram('x')]), 54, (_, minute) =>
-      minute <= 36 ? [600, 60] : [600, 600],
-    );
-    const shares = plans
-      .flatMap(timingsOf)
-      .map(({ splits, cycleS }) => (splits[1]?.splitS ?? 0) / cycleS);
-    expect(Math.min(...shares)).toBeLessThan(0.42);
-    expect(shares.at(-1)).toBeGreaterThan(0.45);
-  });
-
-  test('stays near the plan of the district file, not near the program that it replaces', () => {
-    const splits = [
-      { stage: 'A', splitS: 30 },
-      { stage: 'B', splitS: 18 },
+  test('gives green to the busier street, and then stops changing the timing', () => {
+    const volumes: Volumes[] = [
+      [800, 150],
+      [830, 140],
+      [770, 160],
     ];
-    const plan = { id: 'day', cycleS: 48, intersections: [{ id: 'x', offsetS: 0, splits }] };
-    const planning = { ...planningOf([withProgram('x', 120)]), filed: [plan] };
-    expect(runLeader(planning, 60, () => [600, 250])).toMatchObject([{ id: 'day.t1.1' }]);
+    const plans = runLeader(planningOf([withProgram('x')]), ...volumes.map((one) => () => one));
+    const [a, b] = timingsOf(plans.at(-1))[0]?.splits ?? [];
+    expect(a?.splitS).toBeGreaterThan(1.4 * (b?.splitS ?? Number.NaN));
+    expect(plans).toHaveLength(2);
+  });
+
+  test('returns to the plan when that is better again', () => {
+    const plans = runLeader(
+      planningOf([withProgram('x', 70)]),
+      () => [600, 60],
+      () => [650, 650],
+      () => [600, 60],
+    );
+    // The second period adds no timing, because its timing is the first.
+    expect(plans).toHaveLength(3);
+    expect(plans[2]).toEqual(plans[1]);
   });
 
   test('moves an offset towards the travel time from the neighbour', () => {
-    const links = [
-      { from: 'x', to: 'y', lengthM: 280, speedMps: 14, fromGroups: ['a'], toGroups: ['a'] },
-    ];
-    const plans = runLeader(planningOf([withProgram('x'), withProgram('y')], { links }), 60, () => [
-      600, 400,
-    ]);
-    const [x, y] = timingsOf(plans.at(-1));
-    const cycleS = x?.cycleS ?? 0;
-    expect(y?.cycleS).toBe(cycleS);
-    const lagS = ((y?.offsetS ?? 0) - (x?.offsetS ?? 0) + cycleS) % cycleS;
-    expect(Math.abs(lagS - 20)).toBeLessThan(10);
+    const planning = planningOf([withProgram('x'), withProgram('y')], { links });
+    const plans = runLeader(planning, () => [600, 400]);
+    expect(new Set(cyclesOf(plans).at(-1)).size).toBe(1);
+    expect(Math.abs(measureLagS(plans.at(-1)) - 20)).toBeLessThan(10);
   });
 
-  test('steps beyond a cycle of 120 s only under overload, and within the waiting limit', () => {
-    const lastCycleS = (volumes: Volumes, more = {}) =>
-      cyclesOf(
-        runLeader(planningOf([{ ...withProgram('x', 120), ...more }]), 60, () => volumes),
-      ).at(-1)?.[0];
-    expect(lastCycleS([1400, 300])).toBe(150);
-    expect(lastCycleS([1400, 300], { maxWaitS: 140 })).toBe(135);
-    expect(lastCycleS([900, 300])).toBeLessThanOrEqual(120);
+  test('lengthens the cycle under overload, within the waiting limit', () => {
+    const lastCycleS = (more = {}) =>
+      cyclesOf(runLeader(planningOf([{ ...withProgram('x', 60), ...more }]), () => [900, 700])).at(
+        -1,
+      )?.[0];
+    expect(lastCycleS()).toBeGreaterThan(90);
+    expect(lastCycleS({ maxWaitS: 90 })).toBe(90);
   });
 });
 
-test('an overload that hides its demand lengthens the cycle, and a busy signal keeps it', () => {
-  const planning = planningOf([withProgram('x')]);
-  // The greens of `a` and `b` can serve 740 and 780 vehicles per hour, and no sensor counts more.
-  const firstCycleS = (volumes: Volumes) =>
-    cyclesOf(runLeader(planning, 12, () => volumes)).at(-1)?.[0];
-  expect(firstCycleS([740, 780])).toBe(108);
-  expect(firstCycleS([640, 670])).toBe(90);
+/** An adaptive signal whose street `a` is fast, unless `speedMps` says otherwise. */
+const adaptive = (id: string, speedMps = 20): Intersection => ({
+  ...crossroads,
+  id,
+  node: `n-${id}`,
+  groups: crossroads.groups.map((group, link) => ({
+    ...group,
+    maxGreenS: 90,
+    speedMps: link === 0 ? speedMps : 10,
+    movements: [{ link, from: `${id}.in${link}_0`, to: `${id}.out${link}_0` }],
+  })),
+});
+
+/** The platoon from x reaches y at the start of its red. */
+const peak = {
+  id: 'peak',
+  cycleS: 80,
+  hours: { from: '00:00', to: '23:59' },
+  intersections: ['x', 'y'].map((id, k) => ({
+    id,
+    offsetS: 60 * k,
+    coordinated: ['a'],
+    splits: ['A', 'B'].map((stage) => ({ stage, splitS: 40 })),
+  })),
+};
+
+const runningPeak = (...intersections: Intersection[]): State => {
+  const { hours: _, ...plan } = peak;
+  const planSet = { settings: [...toSettings({ plans: [peak] })], files: [] };
+  return {
+    ...planningOf(intersections, { links }).state,
+    planSet,
+    plan: { ...plan, id: 'peak.t1.1' },
+  };
+};
+
+describe('at adaptive signals on a fast road, within a scheduled plan', () => {
+  const state = runningPeak(adaptive('x'), adaptive('y'));
+  const report = reportOf([650, 450]);
+  const reports = (own = report): [string, TrafficReport][] => [
+    ['x', report],
+    ['y', own],
+  ];
+
+  test('the offset follows the platoon, and then stays', () => {
+    const adjusted = adjust(state, reports());
+    expect(Math.abs(measureLagS(runningPlanOf(adjusted)) - 20)).toBeLessThan(10);
+    expect(adjust(adjusted, reports())).toBe(adjusted);
+  });
+
+  test('a signal with a link into another district stays, and its neighbour moves only its offset', () => {
+    const adjusted = adjust(state, reports({ ...report, hasBorder: true }));
+    expect(adjusted.adjustments?.[0]?.timings).toEqual([{ id: 'x', offsetS: expect.any(Number) }]);
+    expect(Math.abs(measureLagS(runningPlanOf(adjusted)) - 20)).toBeLessThan(10);
+  });
+
+  test('light traffic gets no shorter cycle, whose ambers would catch more drivers', () => {
+    const alone = { ...state, members: state.members.map((one) => ({ ...one, links: [] })) };
+    const light = reportOf([200, 100]);
+    expect(adjust(alone, [['x', light]]).adjustments).toBeUndefined();
+  });
+
+  test('an adjustment that exceeds the risks of the plan ends without a trial', () => {
+    const alone = { ...state, members: state.members.map((one) => ({ ...one, links: [] })) };
+    const splits = ['A', 'B'].map((stage) => ({ stage, splitS: 25 }));
+    const timings = [{ id: 'x', offsetS: 0, cycleS: 50, splits }];
+    const scope = createScope(state.plan ?? peak, ['x']);
+    const adjusted = { ...alone, adjustments: [{ ...scope, timings }] };
+    expect(adjust(adjusted, [['x', reportOf([200, 100])]]).adjustments).toEqual([
+      { ...scope, timings: [] },
+    ]);
+  });
+
+  test.each<[string, State, [string, TrafficReport][]]>([
+    ['border', state, reports({ ...report, hasBorder: true })],
+    ['noCycle', runningPeak(adaptive('x'), adaptive('y', 10)), reports()],
+    ['timeOfDayPlan', runningPeak(adaptive('x'), withProgram('y')), reports()],
+    [
+      'operatorTiming',
+      apply(state, {
+        kind: 'plans.edit',
+        settings: toSettings({ plans: [peak] }).filter(
+          (one) => one.kind === 'timing' && one.intersection === 'y',
+        ),
+      }),
+      reports(),
+    ],
+  ])('the leader leaves a signal alone for the reason %s', (reason, before, reported) => {
+    expect(listRetimingExclusions(before, reported)).toEqual([{ reason, intersections: ['y'] }]);
+    expect(runningPlanOf(adjust(before, reported))?.adjusted ?? []).not.toContain('y');
+  });
+
+  test('the neighbour of a signal without measurements stays too', () => {
+    expect(listRetimingExclusions(state, [['x', report]])).toEqual([
+      { reason: 'unmeasuredNeighbour', intersections: ['x'] },
+      { reason: 'noMeasurements', intersections: ['y'] },
+    ]);
+  });
+});
+
+test('random districts with random flows get valid adjustments, in any order of their members', () => {
+  let count = 0;
+  for (let seed = 0; seed < sized(12, 300); seed += 1) {
+    const random = seeded(seed);
+    const members = anyMembers(random).map(({ intersection, ...member }) => ({
+      ...member,
+      features: [...NODE_FEATURES],
+      ...(intersection && { intersection: { ...intersection, control: 'coordinated' as const } }),
+    }));
+    const reports = members.flatMap(({ intersection }): [string, TrafficReport][] => {
+      const flows = intersection?.groups.map(({ id }) => ({
+        group: id,
+        perHour: Math.round(random() ** 3 * 1500),
+        used: random() ** 3 / 2,
+      }));
+      return intersection && flows && random() < 0.9 ? [[intersection.id, { flows }]] : [];
+    });
+    const plan = selectNextPlan({ ...planningOf([]), state: { voters: [], members } });
+    const { adjustments = [] } = adjust({ voters: [], members, plan }, reports);
+    const reversed = adjust({ voters: [], members: members.toReversed(), plan }, reports);
+    expect(reversed.adjustments ?? []).toEqual(adjustments);
+    count += adjustments.length;
+  }
+  expect(count).toBeGreaterThan(0);
 });
 
 /** `c` shares stage A, but its timetable starts it 6 s early, which the stages cannot express. */
@@ -252,7 +369,7 @@ describe('a timetable that stages cannot express', () => {
   const volumes = (): Volumes => [900, 150];
 
   test('is retimed, and keeps its lead', () => {
-    const [timing] = timingsOf(runLeader(planningOf(both), 60, volumes).at(-1));
+    const [timing] = timingsOf(runLeader(planningOf(both), volumes).at(-1));
     const { cycleS = 0, greens = {} } = (timing && findCycleGreens(withLead('x'), timing)) ?? {};
     const [a, b, c] = ['a', 'b', 'c'].map((id) => greens[id]?.[0] ?? { fromS: 0, untilS: 0 });
     expect(timing?.splits[0]?.splitS).toBeGreaterThan(0.6 * cycleS);
@@ -285,12 +402,12 @@ describe('the leader leaves an intersection alone, and says why', () => {
   const planning = planningOf([withProgram('x')]);
   const first = selectNextPlan(planning);
   const coordinated = first.intersections.map((one) => ({ ...one, coordinated: ['a'] }));
-  const allDay = { ...first, id: 'day', hours: { from: '00:00', to: '23:59' } };
-  const review = (state: PlanningState, plan = selectNextPlan(state), isMeasured = true) => {
-    const flows = ['a', 'b'].map((group) => ({ group, perHour: 100, used: 0.05 }));
-    const reports: PlanningState['reports'] = isMeasured ? [['x', { flows, atMs: 0 }]] : [];
-    const active = { ...state, reports, state: { ...state.state, plan } };
-    return { exclusions: listRetimingExclusions(active), better: findBetterPlan(active) };
+  const outdated = planning.state.members.map((one) => ({ ...one, features: [] }));
+  const review = (known: PlanningState, plan = selectNextPlan(known), isMeasured = true) => {
+    const reports: [string, TrafficReport][] = isMeasured ? [['x', reportOf([100, 100])]] : [];
+    const state = withPlan(known.state, plan);
+    const isAdjusted = adjust(state, reports) !== state;
+    return { exclusions: listRetimingExclusions(state, reports), isAdjusted };
   };
 
   test.each<[string, Parameters<typeof review>]>([
@@ -301,19 +418,19 @@ describe('the leader leaves an intersection alone, and says why', () => {
     ['unstretchableTimetable', [planningOf([{ ...withLead('x'), programs: unequal ?? [] }])]],
     ['operatorPlan', [planning, { ...first, id: 'mine' }]],
     ['actuatedCoordination', [planning, { ...first, intersections: coordinated }]],
-    ['timeOfDayPlan', [{ ...planning, filed: [allDay], minute: 600 }]],
+    ['outdatedMembers', [{ ...planning, state: { voters: [], members: outdated } }]],
     ['noMeasurements', [planning, first, false]],
   ])('%s', (reason, args) => {
     expect(review(...args)).toEqual({
       exclusions: [{ reason, intersections: ['x'] }],
-      better: null,
+      isAdjusted: false,
     });
   });
 
   test.each([withProgram('x'), withArms('x')])('but names none that it retimes', (intersection) => {
     expect(review(planningOf([intersection]))).toEqual({
       exclusions: [],
-      better: expect.objectContaining({ cycleS: 72 }),
+      isAdjusted: true,
     });
   });
 });
@@ -359,6 +476,8 @@ describe('a coordinated intersection', () => {
       greenMs: 53_000,
       mode: 'coordinated',
     });
+    const adjusted = { ...plan, intersections, adjusted: ['x'] };
+    expect(lastGreenOfA(intersection, adjusted)).toMatchObject({ greenMs: 53_000 });
     // A plan that an earlier release has stored keeps its meaning.
     expect(lastGreenUnder('measured.t1.2')).toMatchObject({ greenMs: 55_000 });
   });
@@ -431,7 +550,7 @@ describe('a stage whose walk leads its vehicles by 5 s', () => {
       ],
       programs: base.programs.map((one) => ({ ...one, timetable: { cycleS: 72, greens } })),
     };
-    const plans = runLeader(planningOf([intersection]), 42, () => [300, 800]);
+    const plans = runLeader(planningOf([intersection]), () => [300, 800]);
     return [...new Set(plans.map((plan) => timingsOf(plan)[0]?.splits[1]?.splitS))];
   };
 
