@@ -43,22 +43,17 @@ export const FirstSteps = ({ model }: { model: ViewModel }) => {
   const frame = model.throttledFrame.value;
   const streets = frame?.district.streets;
   const corridor = useMemo(() => streets && layOutCorridors(streets)[0], [streets]);
-  if (!frame || !model.can('kill')) return null;
-  const { history } = frame;
-  // The buttons name the present leader and faults, which would contradict the replayed step.
-  if (model.replay.position.value) {
+  if (!frame) return null;
+  const { history, district } = frame;
+  if (model.currency.value === 'past' && model.source.can('kill')) {
     return (
       <section class="first-steps" aria-label="Getting started">
         <h2>Try this</h2>
-        <p class="faint">The replay shows the past. Actions apply to the present.</p>
-        <button type="button" onClick={() => model.goLive()}>
-          Return to the present
-        </button>
+        <p class="faint">The page shows the past. Actions apply only to the present.</p>
       </section>
     );
   }
-  // Actions apply to the present, even while the past is displayed.
-  const district = frame.isLive ? frame.district : history.at(history.lastMs);
+  if (!model.can('kill')) return null;
   const leader = leaderOf(district)?.node;
   const down = [...district.nodes.values()].filter(({ standing }) => standing === 'down');
   const attempt = attempts.value.get(history);

@@ -26,7 +26,7 @@ export const Shell = ({ model, onNavigate, opener }: Props) => {
   const actors = useActorsModel(model);
   const hasMap = !model.isMachinesOnly.value && panes.isOpen('map');
   return (
-    <div class="shell">
+    <div class="shell" data-currency={model.currency.value}>
       <TopBar model={model} onNavigate={onNavigate} opener={opener} />
       <ErrorBanner model={model} />
       {!hasMap && <StartUpBanner model={model} />}
@@ -56,7 +56,8 @@ const ErrorBanner = ({ model }: { model: ViewModel }) => {
   if (connection.state !== 'lost') return <ViolationBanner model={model} />;
   return (
     <p class="link-line" role="alert">
-      <strong>Disconnected.</strong> {connection.reason}. Showing the last known state.
+      <strong>Disconnected.</strong> {connection.reason}.
+      {model.throttledFrame.value && ' Showing the last known state, without its colours.'}
     </p>
   );
 };

@@ -16,12 +16,13 @@ export const TimeBar = ({ model }: { model: ViewModel }) => {
   const frame = model.throttledFrame.value;
   const mode = model.mode.value;
   const isPaused = mode.kind === 'still' && !model.replay.position.value?.isPlaying;
+  const isDisconnected = model.currency.value === 'disconnected';
   return (
     <footer class="time-bar">
       <PlaybackButtons
         isPaused={isPaused}
-        isLive={mode.kind === 'live'}
-        liveLabel={model.source.kind === 'file' ? 'End' : 'Live'}
+        isLive={mode.kind === 'live' && !isDisconnected}
+        liveLabel={model.source.kind === 'file' || isDisconnected ? 'End' : 'Live'}
         onPrevious={() => model.step(true)}
         onToggle={() => model.toggle()}
         onNext={() => model.step(false)}

@@ -37,7 +37,11 @@ export const TopBar = ({ model, onNavigate, opener }: Props) => (
       Greenwave
     </h1>
     <Summary model={model} />
-    <ReadOnlyNote model={model} />
+    {model.currency.value === 'past' && model.source.kind !== 'file' ? (
+      <PastNote model={model} />
+    ) : (
+      <ReadOnlyNote model={model} />
+    )}
     <SourceMenu model={model} onNavigate={onNavigate} opener={opener} />
     <button
       type="button"
@@ -49,6 +53,16 @@ export const TopBar = ({ model, onNavigate, opener }: Props) => (
     </button>
     <ShortcutHelp shortcuts={model.isMachinesOnly.value ? INSPECTOR_SHORTCUTS : SHORTCUTS} />
   </header>
+);
+
+/** It takes no row of its own, so that nothing moves under the pointer that has chosen a time. */
+const PastNote = ({ model }: { model: ViewModel }) => (
+  <span class="room past-note">
+    <strong role="status">Showing the past</strong>
+    <button type="button" title="Return to the present (L)" onClick={() => model.goLive()}>
+      Return to the present
+    </button>
+  </span>
 );
 
 /** A server says why it takes no actions only once it is connected. */
@@ -75,7 +89,9 @@ const Summary = ({ model }: { model: ViewModel }) => {
   if (!frame) return <p class="summary">{connection.state === 'connecting' ? waitingText : ''}</p>;
   const { district } = frame;
   // Controller event logs contain no nodes, and an inspector may see only some of them.
-  if (model.source.logged || district.isMachinesOnly) return <p class="summary">{district.name}</p>;
+  const knowsNodes = !model.source.logged && !district.isMachinesOnly;
+  if (!knowsNodes || model.currency.value === 'disconnected')
+    return <p class="summary">{district.name}</p>;
   const clusters = listClusters(district);
   const leaders = listLeaders(
     clusters.length > 1 ? viewCluster(district, clusters[0]?.name) : district,

@@ -20,6 +20,12 @@ export type ConnectionState =
   | { readonly state: 'lost'; readonly reason: string };
 
 /**
+ * How the displayed state relates to the district's own. A page that is `disconnected` or shows the
+ * `past` says so, and offers no action.
+ */
+export type Currency = 'present' | 'past' | 'disconnected';
+
+/**
  * Callbacks that a journal source invokes. `onSnapshot` is called first, and again whenever the
  * source restarts.
  */

@@ -12,7 +12,7 @@ import {
   permissionOf,
 } from '../model/operations.ts';
 import type { Query, QueryAnswers, QueryKind } from '../model/queries.ts';
-import type { ConnectionState, Source } from '../sources/source.ts';
+import type { ConnectionState, Currency, Source } from '../sources/source.ts';
 
 /** Number of successful commands that stay listed. The others stay until they are dismissed. */
 const DONE_MAX = 2;
@@ -26,7 +26,7 @@ export interface TrackedOutcome extends Outcome {
 interface PageState {
   readonly source: Source;
   readonly connection: ReadonlySignal<ConnectionState>;
-  readonly mode: ReadonlySignal<{ readonly kind: string }>;
+  readonly currency: ReadonlySignal<Currency>;
 }
 
 /** A component that reads a getter or calls `may` is updated when the answer changes. */
@@ -52,7 +52,7 @@ export class OperatorModel {
   /** True if the page shows the present, and the key has this permission. */
   isPermitted(permission: RequiredPermission): boolean {
     const { holder } = this;
-    if (!holder || this.#page.mode.value.kind !== 'live') return false;
+    if (!holder || this.#page.currency.value !== 'present') return false;
     return !holder.limits || findPermissionViolation(holder.limits, permission) === undefined;
   }
 

@@ -6,7 +6,7 @@
  * A new playback frame is created at most once per animation frame, and only if something has
  * changed.
  */
-import { type ReadonlySignal, type Signal, signal } from '@preact/signals';
+import { computed, type ReadonlySignal, type Signal, signal } from '@preact/signals';
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import type { Stop } from '../../protocol/district/log/route.ts';
 import type { Action, ActionKind } from '../model/actions.ts';
@@ -14,7 +14,7 @@ import type { DistrictView, Streets } from '../model/district-view.ts';
 import type { Episode } from '../model/episode-view.ts';
 import { History, RETENTION_MS } from '../model/history.ts';
 import type { JournalSnapshot } from '../model/snapshot.ts';
-import type { ConnectionState, Source, SourceListener } from '../sources/source.ts';
+import type { ConnectionState, Currency, Source, SourceListener } from '../sources/source.ts';
 import { OperatorModel } from './operator-model.ts';
 import { ReplayPlayer } from './replay-player.ts';
 
@@ -72,6 +72,7 @@ export class ViewModel implements SourceListener {
   readonly isMachinesOnly: Signal<boolean> = signal(false);
   /** While a replay is open, the displayed frame is its current step. */
   readonly replay: ReplayPlayer = new ReplayPlayer((atMs) => this.#showStep(atMs));
+  readonly currency: ReadonlySignal<Currency> = computed(() => this.#findCurrency());
   readonly operator: OperatorModel = new OperatorModel(this);
   readonly #playbackFrame = signal<PlaybackFrame | undefined>(undefined);
   readonly #throttledFrame = signal<PlaybackFrame | undefined>(undefined);
@@ -181,6 +182,9 @@ export class ViewModel implements SourceListener {
   toggle(): void {
     if (this.replay.position.value) this.replay.toggle();
     else if (this.mode.value.kind === 'still') this.play();
+    // A simulation stops at its own present, which a step that is under way may still advance.
+    else if (this.source.clock && this.mode.value.kind === 'live')
+      this.#setMode({ kind: 'still', atMs: Number.POSITIVE_INFINITY });
     else this.pause();
   }
 
@@ -208,7 +212,8 @@ export class ViewModel implements SourceListener {
 
   /** True if the source takes such actions now. A component that asks is updated when that changes. */
   can(kind: ActionKind): boolean {
-    return this.connection.value.state === 'open' && this.source.can(kind);
+    const isOpen = this.connection.value.state === 'open';
+    return isOpen && this.currency.value === 'present' && this.source.can(kind);
   }
 
   /** Performs an action and displays its result as a notice. */
@@ -223,6 +228,15 @@ export class ViewModel implements SourceListener {
 
   onConnectionState(connection: ConnectionState): void {
     this.connection.value = connection;
+  }
+
+  #findCurrency(): Currency {
+    if (this.connection.value.state === 'lost') return 'disconnected';
+    const { value: mode } = this.mode;
+    if (mode.kind === 'live') return 'present';
+    // A paused simulation waits for the page, but a live district goes on.
+    if (!this.source.clock || this.replay.position.value) return 'past';
+    return this.#playbackFrame.value && mode.atMs < this.endMs ? 'past' : 'present';
   }
 
   #select(intersection: string, streets: Streets | undefined): void {

@@ -3,7 +3,9 @@
  *
  * To add a view, export a component from `NAME/NAME.tsx` and list it here. Read `model.frame` for
  * graphics and `model.throttledFrame` for text. All views share `model.selection`, and
- * `model.pause(t)` seeks to a time. Colours are defined only in `style.css`; a canvas reads them
+ * `model.pause(t)` seeks to a time. Keep a choice that changes the figure in the address, with
+ * `defineChoice` of `sources/page-address.ts`.
+ * Colours are defined only in `style.css`; a canvas reads them
  * through `elements/paint.ts`.
  */
 import type { ComponentType } from 'preact';

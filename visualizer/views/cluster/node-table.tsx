@@ -1,6 +1,5 @@
 /** Table of nodes, showing each node's own state and its status as observed by its peers. */
 
-import { signal } from '@preact/signals';
 import { countToleratedFailures, withBrokenLinks } from '../../../protocol/quorum-status.ts';
 import { roleSymbolOf } from '../../elements/badge.ts';
 import { indexClusterViews, listClusters } from '../../model/clusters.ts';
@@ -15,6 +14,7 @@ import {
   roleOf,
 } from '../../model/district-view.ts';
 import { labelRole } from '../../model/role-labels.ts';
+import { defineFlagChoice } from '../../sources/page-address.ts';
 import { formatByteRate, formatMilliseconds } from '../../view-model/format.ts';
 import type { PlaybackFrame, ViewModel } from '../../view-model/view-model.ts';
 import { computeSuspicionLevels } from './suspicion-level.ts';
@@ -43,8 +43,7 @@ const DETAIL_COLUMNS: typeof COLUMNS = [
   ['Received', 'Bytes received per second'],
 ];
 
-/** This state is at module level so that it persists when the user switches views. */
-const showsDetails = signal(false);
+const showsDetails = defineFlagChoice('nodeDetails');
 
 const TEXT_COLUMNS = ['Node', 'Role', 'Suspicion', 'Stage'];
 

@@ -1,7 +1,8 @@
 /** Lists notable events up to the displayed time, newest first. Clicking an event seeks to it. */
-import { useState } from 'preact/hooks';
+
 import type { NoteKind } from '../../model/district-view.ts';
 import { formatNote } from '../../model/notes.ts';
+import { defineListChoice } from '../../sources/page-address.ts';
 import { formatTimestamp } from '../../view-model/format.ts';
 import type { PlaybackFrame, ViewModel } from '../../view-model/view-model.ts';
 
@@ -17,14 +18,16 @@ const KINDS: readonly (readonly [kind: NoteKind, symbol: string, label: string])
   ['trouble', '!', 'problem'],
 ];
 
+const hiddenKinds = defineListChoice('hiddenNotes');
+
 export const NoteList = ({ model, playback }: { model: ViewModel; playback: PlaybackFrame }) => {
-  const [hidden, setHidden] = useState<ReadonlySet<NoteKind>>(new Set());
+  const hidden = new Set(hiddenKinds.value);
   const { t, district } = playback;
   const notes = district.notes.filter(({ kind }) => !hidden.has(kind)).slice(-MAX_DISPLAYED_NOTES);
   const toggle = (kind: NoteKind) => {
     const next = new Set(hidden);
     if (!next.delete(kind)) next.add(kind);
-    setHidden(next);
+    hiddenKinds.value = [...next];
   };
   return (
     <section class="list" aria-label="History">

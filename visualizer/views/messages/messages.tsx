@@ -9,6 +9,7 @@ import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
 import { EmptyState } from '../../elements/empty-state.tsx';
 import { useSize } from '../../elements/use-size.ts';
 import { leaderOf } from '../../model/district-view.ts';
+import { defineChoice } from '../../sources/page-address.ts';
 import { formatTimestamp } from '../../view-model/format.ts';
 import type { PaneProps, PlaybackFrame } from '../../view-model/view-model.ts';
 import { ReplayBar } from '../cluster/replay-bar.tsx';
@@ -19,11 +20,11 @@ import { buildSequenceScene, type SequenceScene } from './scene.ts';
 import { Sequence } from './sequence.tsx';
 import { MessageText } from './text-alternative.tsx';
 import { TimeColumn } from './time-column.tsx';
-import type { TypeSelection } from './type-selection.ts';
+import { formatTypeSelection, parseTypeSelection } from './type-selection.ts';
 import './messages.css';
 
+const types = defineChoice('types', { parse: parseTypeSelection, format: formatTypeSelection });
 /** This state is at module level so that it persists when the user switches views. */
-const types = signal<TypeSelection | undefined>(undefined);
 const selectedKey = signal<string | undefined>(undefined);
 
 export const MessagesPane = ({ model }: PaneProps) => {

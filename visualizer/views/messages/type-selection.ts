@@ -16,6 +16,16 @@ export const selectOnly = (exceptions: readonly string[]): TypeSelection => ({
   exceptions,
 });
 
+/** Formats a selection for the address, such as `only election.vote` or `except detector.beat`. */
+export const formatTypeSelection = (selection: TypeSelection | undefined): string | undefined =>
+  selection && [selection.isShownByDefault ? 'except' : 'only', ...selection.exceptions].join(' ');
+
+export const parseTypeSelection = (text = ''): TypeSelection | undefined => {
+  const [rule, ...exceptions] = text.split(' ');
+  if (rule === 'only') return selectOnly(exceptions);
+  return rule === 'except' ? selectAllExcept(exceptions) : undefined;
+};
+
 export const isTypeShown = (
   { isShownByDefault, exceptions }: TypeSelection,
   type: string,

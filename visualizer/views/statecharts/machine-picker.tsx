@@ -1,9 +1,9 @@
 /** Controls for selecting a node and a machine. Lists all machines with their current states. */
 
-import type { Signal } from '@preact/signals';
 import { PRINCIPAL_MACHINES } from '../../../actors/district/observability/principal-machines.ts';
 import { type DistrictView, listNodesById } from '../../model/district-view.ts';
 import { labelState } from '../../model/role-labels.ts';
+import type { Choice } from '../../sources/page-address.ts';
 import type { Chart } from './chart.ts';
 import { formatStateValue } from './implementation-names.ts';
 
@@ -12,8 +12,8 @@ interface Props {
   readonly district: DistrictView;
   readonly node: string;
   readonly machine: string;
-  readonly showsDetails: Signal<boolean>;
-  readonly showsCoverage: Signal<boolean>;
+  readonly showsDetails: Choice<boolean>;
+  readonly showsCoverage: Choice<boolean>;
   readonly onSelectMachine: (machine: string) => void;
   readonly onSelectNode: (node: string) => void;
 }
@@ -76,7 +76,7 @@ const Switch = ({
 }: {
   name: string;
   title: string;
-  checked: Signal<boolean>;
+  checked: Choice<boolean>;
 }) => (
   <label title={title}>
     <input

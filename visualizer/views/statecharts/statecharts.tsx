@@ -10,7 +10,7 @@ import { assert } from '../../../protocol/assert.ts';
 import { EmptyState } from '../../elements/empty-state.tsx';
 import { leaderOf, roleOf } from '../../model/district-view.ts';
 import { labelState } from '../../model/role-labels.ts';
-import { readQuery, writeQuery } from '../../sources/page-address.ts';
+import { defineChoice, defineFlagChoice } from '../../sources/page-address.ts';
 import type { ReplayPosition } from '../../view-model/replay-player.ts';
 import type { PaneProps, PlaybackFrame } from '../../view-model/view-model.ts';
 import { ReplayBar } from '../cluster/replay-bar.tsx';
@@ -39,11 +39,13 @@ import './statecharts.css';
 
 const DEFAULT_MACHINE = 'election';
 
-/** This state is at module level so that it persists when the user switches views. */
-const selectedMachine = signal(readQuery('machine') ?? DEFAULT_MACHINE);
+const selectedMachine = defineChoice('machine', {
+  parse: (name = DEFAULT_MACHINE) => name,
+  format: (name) => name,
+});
 /** Off at first, because a chart with all actions is too small to read when fitted. */
-const showsDetails = signal(false);
-const showsCoverage = signal(false);
+const showsDetails = defineFlagChoice('details');
+const showsCoverage = defineFlagChoice('coverage');
 /** The folded states of each chart, with and without details, once the user has changed them. */
 const foldedStates = signal<Readonly<Record<string, readonly string[]>>>({});
 /** The path of the state whose descriptions are shown, instead of those of the active states. */
@@ -119,7 +121,6 @@ const NodeCharts = ({ model, playback }: PaneProps & { readonly playback: Playba
           showsCoverage={showsCoverage}
           onSelectMachine={(machine) => {
             selectedMachine.value = machine;
-            writeQuery({ machine });
             selectPath(undefined);
           }}
           onSelectNode={selectNode}

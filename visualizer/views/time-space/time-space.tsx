@@ -2,7 +2,7 @@
  * The time-space view of a corridor, intended for traffic engineers. It shows the actual signal
  * states in recent cycles, the planned states, and the resulting green bands.
  */
-import { useMemo, useRef, useState } from 'preact/hooks';
+import { useMemo, useRef } from 'preact/hooks';
 import { hasCycle } from '../../../protocol/district/plan.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import { type Corridor, layOutCorridors } from '../../../simulation/time-space/corridor.ts';
@@ -10,6 +10,7 @@ import { CountSelector } from '../../elements/count-selector.tsx';
 import { useSize } from '../../elements/use-size.ts';
 import type { DistrictView, Streets } from '../../model/district-view.ts';
 import { findMainStreet } from '../../model/time-space/street-names.ts';
+import { defineOptionChoice, defineTextChoice } from '../../sources/page-address.ts';
 import type { PaneProps, PlaybackFrame } from '../../view-model/view-model.ts';
 import { Diagram } from './diagram.tsx';
 import { GroupStrips } from './group-strips.tsx';
@@ -28,6 +29,9 @@ import { BandSummary, StopText, StripLegend } from './text-summary.tsx';
 /** Keeps the name of a corridor within the width of a phone. */
 const ID_LENGTH_MAX = 10;
 const CYCLES = [2, 3] as const;
+
+const corridorChoice = defineTextChoice('corridor');
+const cyclesChoice = defineOptionChoice<number>('cycles', CYCLES, CYCLES[0]);
 
 /** An intersection that only waits for a replacement node stays in the plan. */
 const listRetiredIntersections = ({ nodes, plan }: DistrictView): string[] =>
@@ -51,11 +55,10 @@ export const TimeSpacePane = ({ model }: PaneProps) => {
     () => (streets ? layOutCorridors(omitIntersections(streets, retired)) : []),
     [streets, retired.join()],
   );
-  const [corridorId, setCorridorId] = useState('');
-  const [cycles, setCycles] = useState<number>(CYCLES[0]);
+  const cycles = cyclesChoice.value;
   if (!playback)
     return <p class="empty">The signals and green bands along a street will appear here.</p>;
-  const corridor = corridors.find(({ id }) => id === corridorId) ?? corridors[0];
+  const corridor = corridors.find(({ id }) => id === corridorChoice.value) ?? corridors[0];
   if (!corridor) {
     return (
       <p class="empty">
@@ -74,7 +77,9 @@ export const TimeSpacePane = ({ model }: PaneProps) => {
           <span class="unseen">Corridor</span>
           <select
             value={corridor.id}
-            onChange={({ currentTarget }) => setCorridorId(currentTarget.value)}
+            onChange={({ currentTarget }) => {
+              corridorChoice.value = currentTarget.value;
+            }}
           >
             {corridors.map((option) => (
               <option key={option.id} value={option.id}>
@@ -89,7 +94,9 @@ export const TimeSpacePane = ({ model }: PaneProps) => {
             unit={unit}
             counts={CYCLES}
             selected={cycles}
-            onSelect={setCycles}
+            onSelect={(count) => {
+              cyclesChoice.value = count;
+            }}
           />
           <button type="button" onClick={() => print()}>
             Print
