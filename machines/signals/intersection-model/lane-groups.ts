@@ -1,5 +1,5 @@
 /**
- * Computes the lane groups of an intersection with their flow and capacity (Highway Capacity Manual
+ * Computes the lane groups of an intersection with their capacity (Highway Capacity Manual
  * 2000, chapter 16). A lane group is the traffic that shares the same lanes and is served by the
  * same stages. The saturation flow constants are defined here once for plans, forecasts and
  * adaptive control.
@@ -20,19 +20,10 @@ export interface Flow {
 /** Measured flows of one intersection, keyed by signal group. */
 export type Flows = ReadonlyMap<string, Flow>;
 
-export interface LaneGroup {
+interface GroupCapacity {
   readonly groups: readonly string[];
-  readonly perHour: number;
-  /**
-   * Flow ratio (Webster's y) of the lane group: its flow divided by the saturation flow of all its
-   * lanes. This is the fraction of time for which it needs green.
-   */
-  readonly ratio: number;
-  /**
-   * Ratio of effective green to displayed green, keyed by stage. Stages that do not serve the lane
-   * group have no entry.
-   */
-  readonly greenWeights: ReadonlyMap<string, number>;
+  /** In vehicles per hour of green. */
+  readonly saturationFlowVph: number;
 }
 
 /**
@@ -55,46 +46,8 @@ export const START_UP_LOSS_S = 1;
  */
 const PERMISSIVE_FACTOR = 1 / 3;
 
-/**
- * Computes the lane groups that `stages` serve. Pedestrian signal groups are excluded, because
- * minimum greens are enough to serve them.
- */
-export const computeLaneGroups = (
-  intersection: Intersection,
-  stages: readonly Stage[],
-  flows: Flows,
-): LaneGroup[] =>
-  capacitiesOf(intersection, stages).map(({ groups, saturationFlowVph, greenWeights }) => {
-    const measured = groups.flatMap((group) => flows.get(group) ?? []);
-    const perHour = measured.reduce((sum, flow) => sum + flow.perHour, 0);
-    // Use the larger of two flow ratios. The ratio from arrivals detects a growing queue, and the
-    // ratio from green utilisation detects a lane with a low saturation flow.
-    const ratio = Math.max(perHour / saturationFlowVph, ...measured.map(({ used }) => used));
-    return { groups, perHour, ratio, greenWeights };
-  });
-
-/**
- * The fields of a lane group that do not depend on traffic. `saturationFlowVph` is in vehicles per
- * hour of green.
- */
-type GroupCapacity = Omit<LaneGroup, 'perHour' | 'ratio'> & { readonly saturationFlowVph: number };
-
-/**
- * Caches lane group capacities. Callers repeatedly pass the same intersection and the same stages,
- * which are immutable.
- */
-const capacityCache = new WeakMap<Intersection, Map<string, readonly GroupCapacity[]>>();
-
-export const capacitiesOf = (
-  intersection: Intersection,
-  stages: readonly Stage[],
-): readonly GroupCapacity[] => {
-  const byStages = capacityCache.getOrInsertComputed(intersection, () => new Map());
-  const key = stages.map(({ id }) => id).join(' ');
-  return byStages.getOrInsertComputed(key, () => computeCapacities(intersection, stages));
-};
-
-const computeCapacities = (
+/** Lists the lane groups that `stages` serve. Minimum greens are enough for pedestrians, who have none. */
+export const computeCapacities = (
   intersection: Intersection,
   stages: readonly Stage[],
 ): GroupCapacity[] => {
@@ -113,7 +66,6 @@ const computeCapacities = (
     return {
       groups,
       saturationFlowVph: saturationFlowVph || SATURATION_VPH,
-      greenWeights: computeGreenWeights(intersection, groups, stages),
     };
   });
 };

@@ -11,7 +11,7 @@ import { listPermittedTurns } from '../../../protocol/district/permitted-turns.t
 import { streetOf } from '../../../protocol/district/queries.ts';
 import { findCommonCycleS } from '../coordination/own-cycle.ts';
 import { fastMovementsOf } from '../intersection-model/fast-movements.ts';
-import { capacitiesOf, type Flows } from '../intersection-model/lane-groups.ts';
+import { computeCapacities, type Flows } from '../intersection-model/lane-groups.ts';
 import {
   assemblePlan,
   existingTimingOf,
@@ -65,7 +65,7 @@ interface Lanes {
 
 const describeLanes = (signal: DistrictSignal, { stages, findPhases }: PhaseLayout): Lanes[] => {
   const { intersection, timing, flows } = signal;
-  const capacities = capacitiesOf(intersection, stages);
+  const capacities = computeCapacities(intersection, stages);
   const turns = listPermittedTurns(intersection);
   const fast = new Set(fastMovementsOf(intersection).map(({ group }) => group));
   return capacities.map(({ groups: ids, saturationFlowVph }) => {

@@ -97,8 +97,16 @@ test('after 15,000 commands with elections, merges and key changes, every heap i
   }
   // Only an upgrade begins the registers, and `merge` checks the outcome of its records.
   // A district has no replicated actor, and the files of this one never differ in their plans.
+  // The leader adjusts a plan only after ten minutes, and each adjustment replaces the last.
   const seen = new Set(district.listCommittedKinds());
   const unseen = Object.keys(commandTable).filter((kind) => !seen.has(kind));
-  const exempt = ['registers.begin', 'merge.record', 'actor.commit', 'plans.report'];
+  const exempt = [
+    'registers.begin',
+    'merge.record',
+    'actor.commit',
+    'plans.report',
+    'plan.adjust',
+    'plan.assess',
+  ];
   expect(unseen.filter((kind) => !exempt.includes(kind))).toEqual([]);
 });
