@@ -141,8 +141,18 @@ describe('the leader', () => {
     drive(runner, 58);
     expect(outgoing(runner)).toEqual([]);
     drive(runner, 130);
-    const message = { type: 'arrivals.tell', intersection: 'x', flows };
+    const message = { type: 'arrivals.tell', intersection: 'x', flows, waiting: 1 };
     expect(outgoing(runner)).toEqual([1, 2, 3].map(() => ({ to: 'n2', message })));
+  });
+
+  test('learns that an intersection has a link into another district', () => {
+    const border = { from: 'x', to: 'y', lengthM: 300, speedMps: 14, district: 'other' };
+    const input = { id: 'n1', intersection: crossroads, links: [border] };
+    const runner = new MachineRunner(arrivalsMachine, input);
+    runner.send(elected('n2'));
+    drive(runner, 64);
+    const message = expect.objectContaining({ type: 'arrivals.tell', hasBorder: true });
+    expect(outgoing(runner)).toContainEqual({ to: 'n2', message });
   });
 
   test('receives no flows before it is elected, or without sensor readings', () => {
