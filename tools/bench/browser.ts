@@ -18,8 +18,7 @@ export const CHROMIUM_MISSING =
 export const findChromium = ({ CHROMIUM, PATH } = process.env): string | undefined =>
   CHROMIUM || PROGRAMS.map((program) => findExecutable(program, PATH)).find(Boolean);
 
-export const launchBrowser = async (): Promise<Browser> => {
-  const executablePath = findChromium();
+export const launchBrowser = async (executablePath = findChromium()): Promise<Browser> => {
   if (executablePath === undefined) throw new Error(CHROMIUM_MISSING);
   // A container has no GPU, and little shared memory. Playwright disables the sandbox itself.
   const args = ['--disable-gpu', '--disable-dev-shm-usage'];
