@@ -105,7 +105,8 @@ export const watchCommand: ClusterCommand = new ClusterCommand('watch')
       journals.appendObserved(line);
     };
     try {
-      log(`Web UI: ${styleText('underline', server.url)} (press Ctrl-C to stop)`);
+      const url = operate ? `${server.url}&view=signals` : server.url;
+      log(`Web UI: ${styleText('underline', url)} (press Ctrl-C to stop)`);
       await watchDistrict(district, {
         ...options,
         keyring,

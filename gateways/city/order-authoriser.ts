@@ -15,6 +15,7 @@ import {
 } from '../../protocol/cluster/operator-limits.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
 import {
+  findCancelViolation,
   findLimitViolation,
   isOperatorCommand,
 } from '../../protocol/district/log/command-traits.ts';
@@ -238,15 +239,13 @@ const isAllowedRemotely = (command: RemoteCommand): boolean => {
 export const checkKeyLimits = (
   limits: OperatorLimits,
   command: RemoteCommand,
-  { preemptions = [] }: State,
+  state: State,
 ): string | undefined => {
   if (command.kind === 'alarm.acknowledge') return findAcknowledgeViolation(limits);
   if (command.kind !== 'preempt.clear') return findLimitViolation(limits, command);
-  // A key that may request a preemption at an intersection may also cancel it.
-  const call = preemptions.find(({ id }) => id === command.id);
   const isRecord = decodeCommand(command).kind === 'alarm.acknowledge';
   return (
-    (call && findLimitViolation(limits, { ...call, kind: 'preempt.call' })) ??
+    findCancelViolation(limits, command, state) ??
     (isRecord ? findAcknowledgeViolation(limits) : undefined)
   );
 };

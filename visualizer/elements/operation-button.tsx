@@ -17,7 +17,10 @@ interface Props {
   readonly title: string;
   /** What the user should know or choose before confirming. */
   readonly children?: ComponentChildren;
+  /** The button's tooltip, if `title` depends on choices in the confirmation. */
+  readonly hint?: string;
   readonly disabled?: boolean;
+  readonly onOpen?: () => void;
   readonly onEnded?: (outcome: Outcome) => void;
 }
 
@@ -30,10 +33,13 @@ const PermittedButton = (props: Props) => {
     <>
       <button
         type="button"
-        title={props.title}
+        title={props.hint ?? props.title}
         aria-haspopup="dialog"
         disabled={props.disabled}
-        onClick={() => setIsOpen(true)}
+        onClick={() => {
+          props.onOpen?.();
+          setIsOpen(true);
+        }}
       >
         {props.label}
       </button>

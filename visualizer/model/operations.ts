@@ -13,8 +13,9 @@ import {
 import { type Static, Type } from '../../protocol/schema.ts';
 import { createRequestSchema, nameSchema } from './actions.ts';
 
+export const DURATION_S_MAX = 366 * 86_400;
 /** Without it, a command lasts until another one ends it. */
-const duration = { forS: Type.Optional(Type.Integer({ minimum: 1, maximum: 366 * 86_400 })) };
+const duration = { forS: Type.Optional(Type.Integer({ minimum: 1, maximum: DURATION_S_MAX })) };
 
 const define = <S extends TObject>(
   schema: S,
@@ -35,16 +36,19 @@ export const operationTable = {
     }),
     ({ intersection }) => ({ command: 'order', intersections: [intersection] }),
   ),
-  /** Cancels the preemption call for a signal group. */
+  /** Cancels the preemption calls at an intersection, or only those for one signal group. */
   cancelPreemption: define(
-    Type.Object({ intersection: nameSchema, group: nameSchema }),
+    Type.Object({ intersection: nameSchema, group: Type.Optional(nameSchema) }),
     ({ intersection }) => ({ command: 'preempt', intersections: [intersection] }),
   ),
-  /** Acknowledges the alarms about an intersection, a sensor or a node. */
-  acknowledge: define(Type.Object({ about: nameSchema }), () => ({
-    command: 'acknowledge',
-    intersections: [],
-  })),
+  /** Acknowledges the alarms about some intersections, sensors or nodes. */
+  acknowledge: define(
+    Type.Object({ about: Type.Array(nameSchema, { minItems: 1, maxItems: 64 }) }),
+    () => ({
+      command: 'acknowledge',
+      intersections: [],
+    }),
+  ),
   /** Runs a named plan by hand, which suspends the schedule. */
   runPlan: define(Type.Object({ plan: nameSchema, ...duration }), () => ({
     command: 'plan',

@@ -3,7 +3,6 @@ import type { District } from '../../protocol/district/resolved-district.ts';
 import { formatNames } from '../../protocol/list-text.ts';
 import { acknowledgeAlarms } from '../../runtime/district/operator/alarm-acknowledgement.ts';
 import type { OperatorCommand } from '../../runtime/district/operator/command-runner.ts';
-import { resolveLegs } from '../../runtime/district/operator/command-targets.ts';
 import type {
   DistrictSession,
   SessionOptions,
@@ -72,20 +71,36 @@ const handlers: {
 
   cancelPreemption: ({ intersection, group }, { run }) =>
     run({
-      prepare: (session) =>
-        clearCalls(session, resolveLegs(session.state(), [{ intersection, group }], 1)),
-      ended: () => ({ text: `The call for ${group} at ${intersection} is cancelled.` }),
+      prepare: (session) => {
+        const calls = (session.state().preemptions ?? []).filter(
+          (call) => call.intersection === intersection && call.group === (group ?? call.group),
+        );
+        if (calls.length > 0) return clearCalls(session, calls);
+        throw new OperatorError(
+          `the district has no such call at ${intersection}. A call from the cabinet’s own input ends when that input does`,
+        );
+      },
+      ended: () => ({ text: 'The call is cancelled.' }),
     }),
 
   acknowledge: ({ about }, { user, run }) =>
     run({
       needs: 'peer',
-      prepare: (session) => acknowledgeAlarms(session, about, user),
-      ended: ({ alarms, isRecorded }) => {
-        if (alarms.length === 0) throw new OperatorError(`no alarm about ${about} is active`);
-        const nodes = [...new Set(alarms.flatMap((one) => one.nodes))];
+      prepare: (session) => {
+        const parts = about.map((subject) => acknowledgeAlarms(session, subject, user));
+        return {
+          send: () => Promise.all(parts.map(({ send }) => send?.())),
+          result: () =>
+            parts.map(({ result }) => result()).filter(({ alarms }) => alarms.length > 0),
+        };
+      },
+      ended: (results) => {
+        if (results.length === 0)
+          throw new OperatorError(`no alarm about ${formatNames(about)} is active`);
+        const nodes = new Set(results.flatMap(({ alarms }) => alarms.flatMap((one) => one.nodes)));
+        const isRecorded = results.every((one) => one.isRecorded);
         const note = isRecorded ? '' : ' It may be missing from the history.';
-        return { text: `Confirmed by ${formatNames(nodes)}.${note}` };
+        return { text: `Confirmed by ${formatNames([...nodes].sort())}.${note}` };
       },
     }),
 

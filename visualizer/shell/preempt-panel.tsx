@@ -4,9 +4,11 @@
  */
 import { useState } from 'preact/hooks';
 import type { Stop } from '../../protocol/district/log/route.ts';
-import type { DistrictView } from '../model/district-view.ts';
+import { type DistrictView, formatIntersection } from '../model/district-view.ts';
 import { computeCallS } from '../model/guide/guided-actions.ts';
+import { listPreemptions } from '../model/preemptions.ts';
 import type { ViewModel } from '../view-model/view-model.ts';
+import { CancelPreemptionButton } from '../views/signals/cancel-preemption-button.tsx';
 
 /** Maximum route length allowed by the schema of the `preempt` action. */
 const STOPS_MAX = 30;
@@ -22,6 +24,9 @@ const formatStop = ({ intersection, group }: Stop) => `${intersection} ${group}`
 export const PreemptPanel = ({ model, district, intersection }: Props) => {
   const found = district.streets.intersections.find(({ id }) => id === intersection);
   const [selectedGroup, setSelectedGroup] = useState('');
+  const preemptions = listPreemptions(district, model.throttledFrame.value?.t ?? district.t).filter(
+    (one) => one.intersection === intersection,
+  );
   if (!found || !model.can('preempt')) return null;
   const groups = found.groups.filter(({ kind }) => kind !== 'pedestrian').map(({ id }) => id);
   const group = groups.includes(selectedGroup) ? selectedGroup : (groups[0] ?? '');
@@ -61,6 +66,14 @@ export const PreemptPanel = ({ model, district, intersection }: Props) => {
           Add to route
         </button>
       </div>
+      {preemptions.map((preemption) => (
+        <CancelPreemptionButton
+          key={preemption.group}
+          model={model}
+          preemption={preemption}
+          label={formatIntersection(district.streets, intersection)}
+        />
+      ))}
       {route.value.length > 0 && <Route route={route} onPreempt={requestPreemption} />}
     </section>
   );

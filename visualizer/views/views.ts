@@ -15,6 +15,7 @@ import { IntersectionPane } from './intersection/intersection.tsx';
 import { StreetMapPane } from './map/street-map.tsx';
 import { MeasuresPane } from './measures/measures.tsx';
 import { MessagesPane } from './messages/messages.tsx';
+import { SignalsPane } from './signals/signals.tsx';
 import { StatechartsPane } from './statecharts/statecharts.tsx';
 import { TimeSpacePane } from './time-space/time-space.tsx';
 
@@ -33,4 +34,5 @@ export const views: readonly View[] = [
   { id: 'charts', title: 'Statecharts', Pane: StatechartsPane },
   { id: 'messages', title: 'Messages', Pane: MessagesPane },
   { id: 'intersection', title: 'Intersection', Pane: IntersectionPane },
+  { id: 'signals', title: 'Signals', Pane: SignalsPane },
 ];

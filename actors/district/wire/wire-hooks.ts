@@ -8,7 +8,10 @@ import { formatRetiredRejection } from '../../../protocol/cluster/roster.ts';
 import { decode } from '../../../protocol/district/events/codec.ts';
 import type { Fact, InboundMessage } from '../../../protocol/district/events/event.ts';
 import { type Message, messages } from '../../../protocol/district/events/messages.ts';
-import { isOperatorCommand } from '../../../protocol/district/log/command-traits.ts';
+import {
+  findCancelViolation,
+  isOperatorCommand,
+} from '../../../protocol/district/log/command-traits.ts';
 import type { State } from '../../../protocol/district/log/log-commands.ts';
 import type { Protocol } from '../../wire/admission.ts';
 import type { WireHooks } from '../../wire/wire.ts';
@@ -63,9 +66,13 @@ export const createWireHooks = (options: WireHookOptions): Required<WireHooks> =
     intercept: (received: InboundMessage, author, respond) => {
       if (received.type === 'replica.propose') {
         const { from, ticket, command } = received;
-        if (isRetired() && isOperatorCommand(command)) {
-          const problems = [formatRetiredRejection(node.id)];
-          respond(from, { type: 'replica.answer', ticket, problems, transient: false });
+        const problem =
+          isRetired() && isOperatorCommand(command)
+            ? formatRetiredRejection(node.id)
+            : author?.limits &&
+              findCancelViolation(author.limits, command, options.getState() ?? {});
+        if (problem !== undefined) {
+          respond(from, { type: 'replica.answer', ticket, problems: [problem], transient: false });
           return true;
         }
         const verified = seal?.hasOperators ? author : undefined;

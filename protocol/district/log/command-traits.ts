@@ -3,7 +3,7 @@
 import { findPermissionViolation, type OperatorLimits } from '../../cluster/operator-limits.ts';
 import type { CommandTraits, MemberFeature, SignatureRule } from './command-definition.ts';
 import { type Decoded, type DecodedKind, decodeCommand } from './decoded-command.ts';
-import { type Command, commandTable } from './log-commands.ts';
+import { type Command, commandTable, type State } from './log-commands.ts';
 import { formatStoredText } from './order-text.ts';
 
 const TRAITS: { readonly [K in DecodedKind]: CommandTraits<Decoded<K>> } = {
@@ -43,6 +43,16 @@ export const findLimitViolation = (
 ): string | undefined => {
   const command = decodeCommand(written);
   return findPermissionViolation(limits, traitsOf(command).permission?.(command), written.kind);
+};
+
+/** A key may cancel a preemption only where it may request one. Only the state says where a call is. */
+export const findCancelViolation = (
+  limits: OperatorLimits,
+  command: Command,
+  { preemptions = [] }: Pick<State, 'preemptions'>,
+): string | undefined => {
+  const call = command.kind === 'preempt.clear' && preemptions.find(({ id }) => id === command.id);
+  return call ? findLimitViolation(limits, { ...call, kind: 'preempt.call' }) : undefined;
 };
 
 /** Formats a command for the history and the conflicts of the replicated state. */

@@ -174,3 +174,12 @@ export const orderedLamps = (
 
 /** Refusal code: the overrides that a conditional order displaces have changed, so it is sent again. */
 export const ORDERS_CHANGED = 'ordersChanged';
+
+/**
+ * The overrides that replace normal signal control. Returning an intersection to normal control
+ * (`normal`) ends these overrides, but does not reset forced sensor, input or output values.
+ */
+export const CONTROL_ORDERS = ['flash', 'dark', 'stage', 'fixed'] as const;
+
+export const isControlOrder = (order: OrderKind): boolean =>
+  CONTROL_ORDERS.some((kind) => kind === order);

@@ -8,7 +8,12 @@ import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { orderedFlashOf } from '../../../protocol/district/flash-displays.ts';
 import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
-import type { Order, OrderKind } from '../../../protocol/district/log/operator-orders.ts';
+import {
+  CONTROL_ORDERS,
+  isControlOrder,
+  type Order,
+  type OrderKind,
+} from '../../../protocol/district/log/operator-orders.ts';
 import { intersectionsOf } from '../../../protocol/district/log/roster.ts';
 import { namesLane } from '../../../protocol/district/queries.ts';
 import { OperatorError } from '../../files/operator-error.ts';
@@ -101,12 +106,6 @@ export const resolveOrder = async (
   return spec;
 };
 
-/**
- * The overrides that replace normal signal control. Returning an intersection to normal control
- * (`normal`) ends these overrides, but does not reset forced sensor, input or output values.
- */
-const CONTROL_ORDERS = ['flash', 'dark', 'stage', 'fixed'] as const;
-
 interface OrderTargets {
   readonly intersection: string;
   readonly alsoAt: readonly string[];
@@ -126,8 +125,7 @@ export const buildOrderCommand = (
   const targets = { intersection, ...(alsoAt.length > 0 && { alsoAt: [...alsoAt] }) };
   if (order === 'normal') {
     const active = state.orders?.find(
-      (one) =>
-        one.intersection === intersection && CONTROL_ORDERS.some((kind) => kind === one.order),
+      (one) => one.intersection === intersection && isControlOrder(one.order),
     );
     // Programs that know only `order` and `intersection` should see the active override end.
     const first = active?.order ?? CONTROL_ORDERS[0];

@@ -19,7 +19,7 @@ export interface ClearedCall extends Stop {
  */
 export const clearCalls = async (
   session: DistrictSession,
-  route: readonly Leg[],
+  route: readonly Pick<Leg, 'id' | keyof Stop>[],
 ): Promise<Dispatch<ClearedCall[]>> => {
   const { client } = session;
   await client.catchUp?.();

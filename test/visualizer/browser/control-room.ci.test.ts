@@ -7,10 +7,12 @@ import { CHROMIUM_MISSING, findChromium } from '../../../tools/bench/browser.ts'
 import { isSkipped, missingForHosts } from '../../network/prerequisites.ts';
 import { ControlRoom } from './control-room/control-room.ts';
 import { testOperatorTasks } from './control-room/operator-tasks.ts';
+import { testPermissions } from './control-room/permission-tasks.ts';
 
 const missing = [...missingForHosts, ...(findChromium() ? [] : [CHROMIUM_MISSING])];
 
 describe.skipIf(isSkipped('the control room', missing))('a control room', () => {
   const room = new ControlRoom();
   describe('the operator', () => testOperatorTasks(room));
+  describe('permissions', () => testPermissions(room));
 });

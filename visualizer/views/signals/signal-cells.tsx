@@ -1,0 +1,111 @@
+/** The cells of the table of signals. An order, a preemption or an alarm has its command beside it. */
+import { formatAuthor, readReason } from '../../../protocol/cluster/audit.ts';
+import { isControlOrder } from '../../../protocol/district/log/operator-orders.ts';
+import { formatOverride } from '../../../protocol/district/log/order-text.ts';
+import { isUrgent } from '../../../protocol/district/status/alarm-rows.ts';
+import { formatNames } from '../../../protocol/list-text.ts';
+import { OperationButton } from '../../elements/operation-button.tsx';
+import { formatAlarmDetails } from '../../model/alarm-rows.ts';
+import { formatPreemption } from '../../model/preemptions.ts';
+import type { SignalAlarm, SignalRow } from '../../model/signal-rows.ts';
+import { formatExpiry } from '../../view-model/format.ts';
+import type { ViewModel } from '../../view-model/view-model.ts';
+import { CancelPreemptionButton } from './cancel-preemption-button.tsx';
+
+export interface RowProps {
+  readonly model: ViewModel;
+  readonly row: SignalRow;
+  readonly t: number;
+}
+
+export const ModeCell = ({ row: { control, silentNodes } }: Pick<RowProps, 'row'>) => (
+  <td>
+    {control?.mode}
+    {control?.reason && <p class="faint">{control.reason}</p>}
+    {silentNodes.length > 0 && <p class="bad">no report from {formatNames(silentNodes)}</p>}
+  </td>
+);
+
+export const PlanCell = ({ row: { runningPlan, duePlan } }: Pick<RowProps, 'row'>) => (
+  <td>
+    {runningPlan}
+    {duePlan !== runningPlan && <p class="faint">{duePlan} is due</p>}
+  </td>
+);
+
+export const OrdersCell = ({ model, row, t }: RowProps) => {
+  const { intersection, label, orders, preemptions } = row;
+  const ended = orders.filter(({ order }) => isControlOrder(order));
+  return (
+    <td>
+      {orders.map((order) => (
+        <div key={`${order.order} ${order.of} ${order.isSuspended}`} class="item">
+          <div>
+            <strong class="warn">{formatOverride(order)}</strong>{' '}
+            {order.isSuspended ? 'suspended' : formatExpiry(order.untilMs, t)}
+            <p class="faint">
+              {[formatAuthor(order.by), readReason(order.by).reason].filter(Boolean).join(': ')}
+            </p>
+          </div>
+          {order === ended[0] && (
+            <OperationButton
+              model={model}
+              operation={{ kind: 'order', intersection: intersection.id, order: 'normal' }}
+              label="End…"
+              title={`End ${formatNames(ended.map(formatOverride))} at ${label}`}
+            >
+              {ended.map((one) => (
+                <p key={`${one.order} ${one.isSuspended}`}>
+                  {formatOverride(one)} was ordered by {formatAuthor(one.by)}.
+                </p>
+              ))}
+              <p class="faint">
+                The signal returns to normal control. Make sure that nobody works in the
+                intersection.
+              </p>
+            </OperationButton>
+          )}
+        </div>
+      ))}
+      {preemptions.map((preemption) => (
+        <div key={preemption.group} class="item">
+          <strong class="warn">{formatPreemption(preemption)}</strong>
+          <CancelPreemptionButton model={model} preemption={preemption} label={label} />
+        </div>
+      ))}
+    </td>
+  );
+};
+
+export const AlarmItems = ({
+  model,
+  alarms,
+}: {
+  model: ViewModel;
+  alarms: readonly SignalAlarm[];
+}) =>
+  alarms.map(({ row, unacknowledged }) => {
+    const isNew = unacknowledged.length > 0;
+    const severity = isUrgent(row.first.alarm) ? 'bad' : 'warn';
+    return (
+      <div key={row.first.alarm + row.text} class="item">
+        <div title={row.brief.join('. ')}>
+          {isNew ? <strong class={severity}>{row.text}</strong> : row.text}
+          {row.first.by !== undefined && <p class="faint">{formatAlarmDetails(row)}</p>}
+        </div>
+        {isNew && (
+          <OperationButton
+            model={model}
+            operation={{ kind: 'acknowledge', about: [...unacknowledged] }}
+            label="Acknowledge…"
+            title={`Acknowledge the alarms about ${formatNames(unacknowledged)}`}
+          >
+            <p>
+              <strong class={severity}>{row.text}.</strong> {formatAlarmDetails(row)}
+            </p>
+            <p class="faint">An alarm stays active until its cause is resolved.</p>
+          </OperationButton>
+        )}
+      </div>
+    );
+  });
