@@ -55,6 +55,14 @@ const toSignalAlarm = (row: AlarmRow, alarms: AlarmRow['alarms']): SignalAlarm =
   ],
 });
 
+/** These reasons are the normal case, or repeat what the row says about orders. */
+const PLAIN_REASONS: readonly (string | undefined)[] = ['configured', 'override', 'preemption'];
+
+const describeBriefly = (node: NodeView): ModeReport | undefined =>
+  node.control && PLAIN_REASONS.includes(node.control.reason)
+    ? { mode: node.control.mode }
+    : describeControl(node);
+
 export const buildSignalTable = (district: DistrictView, t: number): SignalTable => {
   const byIntersection = <T extends { intersection: string }>(items: readonly T[]) =>
     Map.groupBy(items, ({ intersection }) => intersection);
@@ -73,7 +81,7 @@ export const buildSignalTable = (district: DistrictView, t: number): SignalTable
     return {
       intersection,
       label: formatIntersection(district.streets, id),
-      control: reporter && describeControl(reporter),
+      control: reporter && describeBriefly(reporter),
       silentNodes: nodes.filter((node) => !isUp(district.nodes.get(node))),
       runningPlan: isPlanned && reporter?.plan ? planNameOf({ id: reporter.plan }) : undefined,
       duePlan: isPlanned ? planNameOf(plan) : undefined,

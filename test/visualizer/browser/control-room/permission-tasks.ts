@@ -54,10 +54,14 @@ export const testPermissions = (room: ControlRoom): void => {
     const order = { kind: 'order.give', intersection: 'x1', order: 'flash', requestId: 'forged' };
     const address = room.network.addressOf(OFFICE);
     const submitted = runInOffice(
-process.execPath, UNCHECKED_CLIENT, address, 'tom.key', JSON.stringify(order),
+      process.execPath,
+      UNCHECKED_CLIENT,
+      address,
+      'tom.key',
+      JSON.stringify(order),
     );
     await room.administer('preempt x1 EW --for 300');
-    await rowOf(page, 'x1').getByText('preempted').waitFor();
+    await rowOf(page, 'x1').getByText('preempted for EW').waitFor();
     expect(await listCommands(page)).toEqual(['Override…']);
     await rowOf(page, 'x2').getByRole('button', { name: 'Override' }).click();
     expect(await findSeriousViolations(page, 'dialog')).toEqual([]);
@@ -70,8 +74,8 @@ process.execPath, UNCHECKED_CLIENT, address, 'tom.key', JSON.stringify(order),
     expect(await operate(page, url, { kind: 'acknowledge', about: ['x1'] })).toMatch(/^refused/);
 
     expect(await submitted).not.toContain('committed');
-    const refusals = [...room.nodes.values()].map(
-      (node) => node.findFact('wire.refused', ({ reason }) => reason.includes('only for x2')),
+    const refusals = [...room.nodes.values()].map((node) =>
+      node.findFact('wire.refused', ({ reason }) => reason.includes('only for x2')),
     );
     expect(refusals.filter(Boolean)).not.toEqual([]);
     const { orders, calls } = await room.administer('order');
