@@ -1,33 +1,24 @@
 /** The Signals view: one row for each signal, with its mode, plan, orders and alarms. */
-import { useState } from 'preact/hooks';
 import { ScrollArea } from '../../elements/scroll-area.tsx';
 import { buildSignalTable, needsAttention } from '../../model/signal-rows.ts';
-import { readQuery, writeQuery } from '../../sources/page-address.ts';
+import { defineFlagChoice, defineTextChoice } from '../../sources/page-address.ts';
 import type { PaneProps } from '../../view-model/view-model.ts';
 import { OverrideButton } from './override-button.tsx';
 import { PlanBar } from './plan-bar.tsx';
 import { AlarmItems, ModeCell, OrdersCell, PlanCell, type RowProps } from './signal-cells.tsx';
 import './signals.css';
 
-const useAddress = (name: string) => {
-  const [value, setValue] = useState(readQuery(name) ?? '');
-  const change = (next: string) => {
-    writeQuery({ [name]: next || undefined });
-    setValue(next);
-  };
-  return [value, change] as const;
-};
+const search = defineTextChoice('find');
+const isFiltered = defineFlagChoice('attention');
 
 export const SignalsPane = ({ model }: PaneProps) => {
-  const [search, setSearch] = useAddress('find');
-  const [filter, setFilter] = useAddress('only');
   const frame = model.throttledFrame.value;
   if (!frame) return null;
   const { district, t } = frame;
   const { rows, otherAlarms } = buildSignalTable(district, t);
   const abnormal = rows.filter(needsAttention);
-  const shown = (filter ? abnormal : rows).filter(({ label }) =>
-    label.toLowerCase().includes(search.trim().toLowerCase()),
+  const shown = (isFiltered.value ? abnormal : rows).filter(({ label }) =>
+    label.toLowerCase().includes(search.value.trim().toLowerCase()),
   );
   return (
     <div class="signals">
@@ -36,14 +27,18 @@ export const SignalsPane = ({ model }: PaneProps) => {
           type="search"
           aria-label="Find a signal"
           placeholder="Find a signal"
-          value={search}
-          onInput={({ currentTarget }) => setSearch(currentTarget.value)}
+          value={search.value}
+          onInput={({ currentTarget }) => {
+            search.value = currentTarget.value;
+          }}
         />
         <label>
           <input
             type="checkbox"
-            checked={filter !== ''}
-            onChange={({ currentTarget }) => setFilter(currentTarget.checked ? 'attention' : '')}
+            checked={isFiltered.value}
+            onChange={({ currentTarget }) => {
+              isFiltered.value = currentTarget.checked;
+            }}
           />{' '}
           Needs attention ({abnormal.length} of {rows.length})
         </label>
