@@ -1,13 +1,14 @@
 /** The rows of the table of signals: what each signal does now, and what needs an operator. */
 import { withSuspended } from '../../machines/district/commands/overrides.ts';
 import { planNameOf } from '../../machines/district/commands/plan-ids.ts';
+import { readReason } from '../../protocol/cluster/audit.ts';
 import type { AlarmRow } from '../../protocol/district/alarms/alarm-summary.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { Order } from '../../protocol/district/log/operator-orders.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
-import { concernsIntersection } from '../../protocol/district/status/alarm-rows.ts';
+import { concernsIntersection, isUrgent } from '../../protocol/district/status/alarm-rows.ts';
 import type { ModeReport } from '../../protocol/district/status/control-mode.ts';
-import { listAlarmRows } from './alarm-rows.ts';
+import { formatAlarmDetails, listAlarmRows } from './alarm-rows.ts';
 import {
   type DistrictView,
   describeControl,
@@ -19,9 +20,19 @@ import { listPreemptions, type PreemptionView } from './preemptions.ts';
 import { compareIds } from './wording.ts';
 
 export interface SignalAlarm {
-  readonly row: AlarmRow;
+  /** Stays the same while further nodes report the alarm. */
+  readonly key: string;
+  readonly text: string;
+  /** Who has acknowledged the alarm, or else its brief explanation. */
+  readonly details: string;
+  readonly isUrgent: boolean;
   /** What to acknowledge for the part of the row that concerns one signal. Empty once that is done. */
   readonly unacknowledged: readonly string[];
+}
+
+export interface SignalOrder extends Order {
+  readonly isSuspended: boolean;
+  readonly reason: string | undefined;
 }
 
 export interface SignalRow {
@@ -35,7 +46,7 @@ export interface SignalRow {
   readonly runningPlan: string | undefined;
   /** The name of the district's plan, if that covers the signal. */
   readonly duePlan: string | undefined;
-  readonly orders: readonly (Order & { readonly isSuspended: boolean })[];
+  readonly orders: readonly SignalOrder[];
   readonly preemptions: readonly PreemptionView[];
   readonly alarms: readonly SignalAlarm[];
 }
@@ -47,7 +58,10 @@ export interface SignalTable {
 }
 
 const toSignalAlarm = (row: AlarmRow, alarms: AlarmRow['alarms']): SignalAlarm => ({
-  row,
+  key: `${row.first.alarm} ${row.first.about}`,
+  text: row.text,
+  details: formatAlarmDetails(row),
+  isUrgent: isUrgent(row.first.alarm),
   unacknowledged: [
     ...new Set(
       alarms.flatMap(({ by, about, nodes }) => (by === undefined ? (about ?? nodes) : [])),
@@ -63,6 +77,16 @@ const describeBriefly = (node: NodeView): ModeReport | undefined =>
     ? { mode: node.control.mode }
     : describeControl(node);
 
+/** The state keeps no reason with an order, so only an order whose entry is in the journal has one. */
+const collectReasons = ({ log }: DistrictView): ReadonlyMap<string, string | undefined> =>
+  new Map(
+    log.flatMap(({ command }) =>
+      command.kind === 'order.give' && command.requestId
+        ? [[command.requestId, readReason(command.by).reason] as const]
+        : [],
+    ),
+  );
+
 export const buildSignalTable = (district: DistrictView, t: number): SignalTable => {
   const byIntersection = <T extends { intersection: string }>(items: readonly T[]) =>
     Map.groupBy(items, ({ intersection }) => intersection);
@@ -72,6 +96,8 @@ export const buildSignalTable = (district: DistrictView, t: number): SignalTable
   const { plan } = district.plan ?? {};
   const planned = new Set(plan?.intersections.map(({ id }) => id));
   const isUp = (node: NodeView | undefined): node is NodeView => node?.standing === 'up';
+  const shown = new Set<AlarmRow>();
+  const reasons = collectReasons(district);
 
   const toRow = (intersection: Intersection): SignalRow => {
     const { id } = intersection;
@@ -86,12 +112,18 @@ export const buildSignalTable = (district: DistrictView, t: number): SignalTable
       runningPlan: isPlanned && reporter?.plan ? planNameOf({ id: reporter.plan }) : undefined,
       duePlan: isPlanned ? planNameOf(plan) : undefined,
       orders: (orders.get(id) ?? []).flatMap((order) =>
-        withSuspended(order).map((one, k) => ({ ...one, isSuspended: k > 0 })),
+        withSuspended(order).map((one, k) => ({
+          ...one,
+          isSuspended: k > 0,
+          reason: reasons.get(one.requestId ?? ''),
+        })),
       ),
       preemptions: preemptions.get(id) ?? [],
       alarms: alarmRows.flatMap((row) => {
         const own = row.alarms.filter((alarm) => concernsIntersection(alarm, { id, nodes }));
-        return own.length > 0 ? toSignalAlarm(row, own) : [];
+        if (own.length === 0) return [];
+        shown.add(row);
+        return toSignalAlarm(row, own);
       }),
     };
   };
@@ -101,7 +133,6 @@ export const buildSignalTable = (district: DistrictView, t: number): SignalTable
     .filter((intersection) => !isRetired(intersection))
     .sort((a, b) => compareIds(a.id, b.id))
     .map(toRow);
-  const shown = new Set(rows.flatMap(({ alarms }) => alarms.map(({ row }) => row)));
   const otherAlarms = alarmRows.filter((row) => !shown.has(row));
   return { rows, otherAlarms: otherAlarms.map((row) => toSignalAlarm(row, row.alarms)) };
 };

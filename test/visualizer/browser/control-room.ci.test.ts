@@ -1,12 +1,13 @@
 /**
  * Does the work of a control room in Chromium, without a terminal, on cabinets in other network
- * namespaces. The district starts once. Each test leaves it running its schedule, without an order.
+ * namespaces. The district starts once. Each test but the last ones leaves it running its schedule,
+ * without an order.
  */
 import { describe } from 'vitest';
 import { CHROMIUM_MISSING, findChromium } from '../../../tools/bench/browser.ts';
 import { isSkipped, missingForHosts } from '../../network/prerequisites.ts';
 import { ControlRoom } from './control-room/control-room.ts';
-import { testOperatorTasks } from './control-room/operator-tasks.ts';
+import { testOperatorFaults, testOperatorTasks } from './control-room/operator-tasks.ts';
 import { testPermissions } from './control-room/permission-tasks.ts';
 
 const missing = [...missingForHosts, ...(findChromium() ? [] : [CHROMIUM_MISSING])];
@@ -15,4 +16,5 @@ describe.skipIf(isSkipped('the control room', missing))('a control room', () => 
   const room = new ControlRoom();
   describe('the operator', () => testOperatorTasks(room));
   describe('permissions', () => testPermissions(room));
+  describe('last, with faults', () => testOperatorFaults(room));
 });

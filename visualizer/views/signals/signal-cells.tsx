@@ -1,11 +1,9 @@
 /** The cells of the table of signals. An order, a preemption or an alarm has its command beside it. */
-import { formatAuthor, readReason } from '../../../protocol/cluster/audit.ts';
+import { formatAuthor } from '../../../protocol/cluster/audit.ts';
 import { isControlOrder } from '../../../protocol/district/log/operator-orders.ts';
 import { formatOverride } from '../../../protocol/district/log/order-text.ts';
-import { isUrgent } from '../../../protocol/district/status/alarm-rows.ts';
 import { formatNames } from '../../../protocol/list-text.ts';
 import { OperationButton } from '../../elements/operation-button.tsx';
-import { formatAlarmDetails } from '../../model/alarm-rows.ts';
 import { formatPreemption } from '../../model/preemptions.ts';
 import type { SignalAlarm, SignalRow } from '../../model/signal-rows.ts';
 import { formatExpiry } from '../../view-model/format.ts';
@@ -43,9 +41,7 @@ export const OrdersCell = ({ model, row, t }: RowProps) => {
           <div>
             <strong class="warn">{formatOverride(order)}</strong>{' '}
             {order.isSuspended ? 'suspended' : formatExpiry(order.untilMs, t)}
-            <p class="faint">
-              {[formatAuthor(order.by), readReason(order.by).reason].filter(Boolean).join(': ')}
-            </p>
+            <p class="faint">{[formatAuthor(order.by), order.reason].filter(Boolean).join(': ')}</p>
           </div>
           {order === ended[0] && (
             <OperationButton
@@ -84,28 +80,29 @@ export const AlarmItems = ({
   model: ViewModel;
   alarms: readonly SignalAlarm[];
 }) =>
-  alarms.map(({ row, unacknowledged }) => {
-    const isNew = unacknowledged.length > 0;
-    const severity = isUrgent(row.first.alarm) ? 'bad' : 'warn';
-    return (
-      <div key={row.first.alarm + row.text} class="item">
-        <div title={row.brief.join('. ')}>
-          {isNew ? <strong class={severity}>{row.text}</strong> : row.text}
-          {row.first.by !== undefined && <p class="faint">{formatAlarmDetails(row)}</p>}
+  alarms.map(({ key, text, details, isUrgent, unacknowledged }) => {
+    const emphasised = <strong class={isUrgent ? 'bad' : 'warn'}>{text}</strong>;
+    return unacknowledged.length === 0 ? (
+      <div key={key} class="item">
+        <div>
+          {text}
+          <p class="faint">{details}</p>
         </div>
-        {isNew && (
-          <OperationButton
-            model={model}
-            operation={{ kind: 'acknowledge', about: [...unacknowledged] }}
-            label="Acknowledge…"
-            title={`Acknowledge the alarms about ${formatNames(unacknowledged)}`}
-          >
-            <p>
-              <strong class={severity}>{row.text}.</strong> {formatAlarmDetails(row)}
-            </p>
-            <p class="faint">An alarm stays active until its cause is resolved.</p>
-          </OperationButton>
-        )}
+      </div>
+    ) : (
+      <div key={key} class="item">
+        <div title={details}>{emphasised}</div>
+        <OperationButton
+          model={model}
+          operation={{ kind: 'acknowledge', about: [...unacknowledged] }}
+          label="Acknowledge…"
+          title={`Acknowledge the alarms about ${formatNames(unacknowledged)}`}
+        >
+          <p>
+            {emphasised}. {details}
+          </p>
+          <p class="faint">An alarm stays active until its cause is resolved.</p>
+        </OperationButton>
       </div>
     );
   });

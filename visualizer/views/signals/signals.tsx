@@ -1,4 +1,5 @@
 /** The Signals view: one row for each signal, with its mode, plan, orders and alarms. */
+import { useMemo } from 'preact/hooks';
 import { ScrollArea } from '../../elements/scroll-area.tsx';
 import { buildSignalTable, needsAttention } from '../../model/signal-rows.ts';
 import { defineFlagChoice, defineTextChoice } from '../../sources/page-address.ts';
@@ -7,6 +8,8 @@ import { OverrideButton } from './override-button.tsx';
 import { PlanBar } from './plan-bar.tsx';
 import { AlarmItems, ModeCell, OrdersCell, PlanCell, type RowProps } from './signal-cells.tsx';
 import './signals.css';
+
+const MINUTE_MS = 60_000;
 
 const search = defineTextChoice('find');
 const isFiltered = defineFlagChoice('attention');
@@ -65,7 +68,7 @@ export const SignalsPane = ({ model }: PaneProps) => {
           </thead>
           <tbody>
             {shown.map((row) => (
-              <Row key={row.intersection.id} model={model} row={row} t={t} />
+              <CachedRow key={row.intersection.id} model={model} row={row} t={t} />
             ))}
           </tbody>
         </table>
@@ -73,6 +76,13 @@ export const SignalsPane = ({ model }: PaneProps) => {
       </ScrollArea>
     </div>
   );
+};
+
+/** Few rows change between two frames. Of the time, a row uses only the date. */
+const CachedRow = ({ model, row, t }: RowProps) => {
+  const { intersection, ...cells } = row;
+  const inputs = [model, intersection, JSON.stringify(cells), Math.floor(t / MINUTE_MS)];
+  return useMemo(() => <Row model={model} row={row} t={t} />, inputs);
 };
 
 const Row = ({ model, row, t }: RowProps) => {

@@ -21,10 +21,16 @@ const PEOPLE = {
 } as const;
 type Person = keyof typeof PEOPLE;
 
+interface Watch {
+  readonly watch: Process;
+  /** The address that it has printed. */
+  readonly url: string;
+}
+
 export class ControlRoom {
   readonly nodes = new Map<number, Process>();
   readonly drivers = new Map<number, Process>();
-  readonly #addresses = new Map<string, Promise<string>>();
+  readonly #watches = new Map<string, Promise<Watch>>();
   #sandbox: Sandbox | undefined;
   #network: Network | undefined;
   #browser: Browser | undefined;
@@ -101,25 +107,20 @@ export class ControlRoom {
       .sort();
   }
 
-  /** Starts `greenwave watch` with a person's key, and returns it with the address that it prints. */
-  async startWatch(person: Person, flags: string): Promise<{ watch: Process; url: string }> {
-    const options = `--interface HERE --key-file ${person}.key ${flags}`.trim();
-    const watch = this.launch(OFFICE, `watch town.json ${options}`);
-    const findUrl = () => /Web UI: (\S+)/.exec(watch.stdout)?.[1];
-    return { watch, url: await watch.until('the address', findUrl, POLLING.timeout) };
-  }
-
-  /** Returns the address of a person's `greenwave watch`, which the tests share. */
-  addressOf(person: Person, { operates = true } = {}): Promise<string> {
-    const flags = operates ? `--operate --by ${person}` : '';
-    return this.#addresses.getOrInsertComputed(`${person} ${flags}`, async () => {
-      return (await this.startWatch(person, flags)).url;
+  /** Returns a person's `greenwave watch`, which the tests share. */
+  watchOf(person: Person, { operates = true } = {}): Promise<Watch> {
+    const flags = operates ? ` --operate --by ${person}` : '';
+    const words = `watch town.json --interface HERE --key-file ${person}.key${flags}`;
+    return this.#watches.getOrInsertComputed(words, async () => {
+      const watch = this.launch(OFFICE, words);
+      const findUrl = () => /Web UI: (\S+)/.exec(watch.stdout)?.[1];
+      return { watch, url: await watch.until('the address', findUrl, POLLING.timeout) };
     });
   }
 
   /** Opens a person's page at 1280 × 800, and waits until it shows all nodes. It closes after the test. */
   async open(person: Person = 'ann', options: { operates?: boolean } = {}): Promise<OpenedPage> {
-    const opened = await open(this.browser, await this.addressOf(person, options));
+    const opened = await open(this.browser, (await this.watchOf(person, options)).url);
     await opened.page.getByText(`${CABINETS.length} of ${CABINETS.length} nodes`).waitFor();
     return opened;
   }
@@ -151,6 +152,7 @@ export class ControlRoom {
     const chromium = sandbox.file('chromium', `#!/bin/sh\nexec ${quoted.join(' ')} "$@"\n`);
     chmodSync(chromium, 0o700);
     this.#browser = await launchBrowser(chromium);
+    await this.watchOf('ann');
     const isGreen = (k: number) => this.readBulbs(k).some((bulb) => bulb.endsWith('green'));
     for (const k of CABINETS) await vi.waitFor(() => expect(isGreen(k)).toBe(true), POLLING);
   }

@@ -20,3 +20,7 @@ export const readOutcome = async (outcome: Locator): Promise<string> => {
   await outcome.getByRole('button', { name: 'Dismiss' }).waitFor({ timeout: 90_000 });
   return (await outcome.innerText()).replace(/\s+/g, ' ').trim();
 };
+
+/** Returns the labels of all buttons that give a command. */
+export const listCommands = (page: Page): Promise<string[]> =>
+  page.locator('[aria-haspopup=dialog]').allInnerTexts();

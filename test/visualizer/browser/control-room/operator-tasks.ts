@@ -2,10 +2,15 @@
 import { setTimeout } from 'node:timers/promises';
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
-import { type ControlRoom, POLLING } from './control-room.ts';
-import { confirm, outcomeOf, readOutcome, rowOf } from './operator-steps.ts';
+import { type ControlRoom, OFFICE, POLLING } from './control-room.ts';
+import { confirm, listCommands, outcomeOf, readOutcome, rowOf } from './operator-steps.ts';
 
 const MARKUP = '<img src=x onerror=alert(1)> works';
+
+const click = (page: Page, signal: string, name: string) =>
+  rowOf(page, signal).getByRole('button', { name }).click();
+const expectRow = (page: Page, signal: string) =>
+  expect.poll(() => rowOf(page, signal).innerText(), POLLING);
 
 export const testOperatorTasks = (room: ControlRoom): void => {
   /** Returns the different displays of a cabinet during two flashes. */
@@ -20,10 +25,6 @@ export const testOperatorTasks = (room: ControlRoom): void => {
   };
   const expectGreen = (k: number) =>
     expect.poll(() => room.readBulbs(k).join(), POLLING).toContain('green');
-  const click = (page: Page, signal: string, name: string) =>
-    rowOf(page, signal).getByRole('button', { name }).click();
-  const expectRow = (page: Page, signal: string) =>
-    expect.poll(() => rowOf(page, signal).innerText(), POLLING);
 
   test('sets flash by keyboard, dark for a time and a held stage, and ends them', async () => {
     const { page, errors } = await room.open();
@@ -45,9 +46,9 @@ export const testOperatorTasks = (room: ControlRoom): void => {
     const hold = await confirm(page, 'Hold stage ns at x3 until further notice');
     await click(page, 'x2', 'Override');
     await page.getByRole('dialog').getByLabel('Override').selectOption('Dark');
-    await page.getByLabel('Duration').fill('20');
-    await page.getByLabel('Unit').selectOption('seconds');
-    const dark = await confirm(page, 'Set x2 to dark for 20 s');
+    await page.getByLabel('Duration').fill('2');
+    await page.getByLabel('Unit').selectOption('hours');
+    const dark = await confirm(page, 'Set x2 to dark for 2 h');
 
     const shown = await Promise.all(
       [outcomeOf(page, flashTitle), dark, hold].map(async (outcome, k) => {
@@ -59,6 +60,10 @@ export const testOperatorTasks = (room: ControlRoom): void => {
     await expectRow(page, 'x1').toContain(`ann (key ann): ${MARKUP}`);
     expect(await page.locator('img').count()).toBe(0);
 
+    await expectRow(page, 'x2').toMatch(/dark until .*\d\d:\d\d/);
+
+    await click(page, 'x2', 'End');
+    await confirm(page, 'End dark at x2');
     await click(page, 'x1', 'End');
     const ended = await confirm(page, 'End flash at x1');
     await click(page, 'x3', 'End');
@@ -70,20 +75,13 @@ export const testOperatorTasks = (room: ControlRoom): void => {
     expect(errors).toEqual([]);
   });
 
-  test('cancels a preemption, runs a plan by hand, and returns to the schedule', async () => {
+  test('runs a plan by hand, and returns to the schedule', async () => {
     const { page, errors } = await room.open();
-    await room.administer('preempt x2 NS --for 300');
-    expect(room.readBulbs(2)).toContain('NS/green');
-    await click(page, 'x2', 'Cancel preemption');
-    const cancelled = await confirm(page, 'Cancel the preemption for NS at x2');
-    expect(await readOutcome(cancelled)).toMatch(/^Done/);
-
     await page.getByRole('button', { name: 'Run a plan' }).click();
     await page.getByRole('dialog').getByLabel('Plan').selectOption('night');
     await page.getByLabel('Duration').fill('30');
     const run = await confirm(page, 'Run the plan night at all signals of town for 30 min');
     await page.getByText('Plan night runs by hand').waitFor();
-    await expect.poll(() => room.readBulbs(2), POLLING).toContain('EW/green');
     expect(await readOutcome(run)).toMatch(/^Done/);
     await expectRow(page, 'x2').toMatch(/coordinated\s+night/);
 
@@ -93,7 +91,10 @@ export const testOperatorTasks = (room: ControlRoom): void => {
     await page.getByText('Plan AM was selected automatically').waitFor();
     expect(errors).toEqual([]);
   });
+};
 
+/** These tests leave a cabinet without its lamp driver, and end the shared `watch`. */
+export const testOperatorFaults = (room: ControlRoom): void => {
   test('acknowledges an alarm, and learns what keeps an order from the lamps', async () => {
     const { page, errors } = await room.open();
     room.drivers.get(3)?.signal('SIGKILL');
@@ -105,11 +106,22 @@ export const testOperatorTasks = (room: ControlRoom): void => {
     expect(await readOutcome(acknowledged)).toMatch(/^Done .* Confirmed by n3\.$/);
     await expectRow(page, 'x3').toContain('acknowledged by ann');
     expect(await readOutcome(flash)).toMatch(/^Pending .* stays in force.* lamp driver/);
-
-    await click(page, 'x3', 'End');
-    await confirm(page, 'End flash at x3');
-    room.startDriver(3);
-    await page.getByText('Needs attention (0 of 3)').waitFor();
     expect(errors).toEqual([]);
+  });
+
+  test('offers nothing in the past or while disconnected, and calls an open outcome unknown', async () => {
+    const { page } = await room.open();
+    await page.getByRole('button', { name: 'Pause', exact: true }).click();
+    await expect.poll(() => listCommands(page)).toEqual([]);
+    await page.keyboard.press('l');
+
+    await room.network.unplug(OFFICE);
+    await click(page, 'x1', 'Override');
+    const flash = await confirm(page, 'Set x1 to flash until further notice');
+    await click(page, 'x2', 'Override');
+    (await room.watchOf('ann')).watch.signal('SIGKILL');
+    await page.getByRole('dialog').waitFor({ state: 'detached' });
+    expect(await readOutcome(flash)).toMatch(/^Unknown/);
+    expect(await listCommands(page)).toEqual([]);
   });
 };

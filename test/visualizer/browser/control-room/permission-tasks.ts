@@ -10,7 +10,7 @@ import type { Operation } from '../../../../visualizer/model/operations.ts';
 import { findSeriousViolations } from '../axe.ts';
 import { open } from '../chromium.ts';
 import { type ControlRoom, OFFICE, POLLING } from './control-room.ts';
-import { rowOf } from './operator-steps.ts';
+import { confirm, listCommands, readOutcome, rowOf } from './operator-steps.ts';
 
 const UNCHECKED_CLIENT = fileURLToPath(new URL('unchecked-client.ts', import.meta.url));
 const NOBODY = ['setpriv', '--reuid=65534', '--regid=65534', '--clear-groups'];
@@ -46,11 +46,10 @@ export const testPermissions = (room: ControlRoom): void => {
     const env = { ...process.env, XDG_STATE_HOME: room.sandbox.path(OFFICE) };
     return (await promisify(execFile)(program, args, { env })).stdout.trim();
   };
-  const listCommands = (page: Page) => page.locator('[aria-haspopup=dialog]').allInnerTexts();
 
-  test('a restricted key sees only its commands, and the nodes refuse any other', async () => {
+  test('a restricted key sees only its commands, the nodes refuse any other, and a full key cancels the preemption', async () => {
     const { page } = await room.open('tom');
-    const url = await room.addressOf('tom');
+    const { url } = await room.watchOf('tom');
     const order = { kind: 'order.give', intersection: 'x1', order: 'flash', requestId: 'forged' };
     const address = room.network.addressOf(OFFICE);
     const submitted = runInOffice(
@@ -78,9 +77,13 @@ export const testPermissions = (room: ControlRoom): void => {
       node.findFact('wire.refused', ({ reason }) => reason.includes('only for x2')),
     );
     expect(refusals.filter(Boolean)).not.toEqual([]);
-    const { orders, calls } = await room.administer('order');
-    expect({ orders, calls }).toMatchObject({ orders: [], calls: [{ intersection: 'x1' }] });
-    await room.administer('preempt x1 EW --clear');
+    expect(room.readBulbs(1)).toEqual(['EW/green', 'NS/red']);
+
+    const { page: annsPage } = await room.open('ann');
+    await rowOf(annsPage, 'x1').getByRole('button', { name: 'Cancel preemption' }).click();
+    const cancelled = await confirm(annsPage, 'Cancel the preemption for EW at x1');
+    expect(await readOutcome(cancelled)).toMatch(/^Done/);
+    await expect.poll(() => room.readBulbs(1), POLLING).toContain('EW/amber');
   });
 
   test('no command is taken without --operate, without the token, or as an injected fault', async () => {
@@ -88,10 +91,10 @@ export const testPermissions = (room: ControlRoom): void => {
     await page.getByRole('tab', { name: 'Signals' }).click();
     await rowOf(page, 'x1').waitFor();
     expect(await listCommands(page)).toEqual([]);
-    const readOnly = await room.addressOf('ann', { operates: false });
+    const { url: readOnly } = await room.watchOf('ann', { operates: false });
     expect(await operate(page, readOnly, FLASH)).toMatch(/^refused: .* without --operate$/);
 
-    const url = await room.addressOf('ann');
+    const { url } = await room.watchOf('ann');
     await page.goto(url.replace(/token=[^&]*&/, ''));
     await rowOf(page, 'x1').click();
     expect(await listCommands(page)).toEqual([]);
@@ -103,17 +106,17 @@ export const testPermissions = (room: ControlRoom): void => {
   });
 
   test('a page of another origin cannot connect, even with the token', async () => {
-    const url = await room.addressOf('ann');
+    const { url } = await room.watchOf('ann');
     const page = await (await room.browser.newContext({ bypassCSP: true })).newPage();
     const harmless: Operation = { kind: 'runPlan', plan: 'missing' };
     await page.goto(new URL(url).origin);
     expect(await operate(page, url, harmless)).toMatch(/^refused: unknown plan/);
-    await page.goto(new URL(await room.addressOf('tom')).origin);
+    await page.goto(new URL((await room.watchOf('tom')).url).origin);
     expect(await operate(page, url, harmless)).toBe('not connected');
   });
 
   test('another user of the host cannot connect, and finds neither the token nor the key', async () => {
-    const { watch, url } = await room.startWatch('ann', '--operate');
+    const { watch, url } = await room.watchOf('ann');
     const message = { kind: 'operate', token: '', operation: FLASH, reason: '' };
     const request = JSON.stringify({ stream: streamOf(url), message });
     const node = [process.execPath, '--eval', `(${exchange})(${request}).then(console.log)`];
@@ -128,15 +131,5 @@ export const testPermissions = (room: ControlRoom): void => {
     const { page } = await open(room.browser, url);
     const visible = [...readable, `/proc/${watch.pid}/cmdline`].map((file) => readFileSync(file));
     expect([...visible, await page.content()].join()).not.toContain(tokenOf(url));
-
-    // A page that shows the past, or has lost its server, offers nothing.
-    await expect.poll(() => listCommands(page), POLLING).toContain('Override…');
-    await page.getByRole('button', { name: 'Pause', exact: true }).click();
-    await expect.poll(() => listCommands(page)).toEqual([]);
-    await page.keyboard.press('l');
-    await rowOf(page, 'x1').getByRole('button', { name: 'Override' }).click();
-    watch.signal('SIGTERM');
-    await page.getByRole('dialog').waitFor({ state: 'detached' });
-    expect(await listCommands(page)).toEqual([]);
   });
 };
