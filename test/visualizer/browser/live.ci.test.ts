@@ -12,6 +12,7 @@ import {
   waitForActiveState,
   waitForLeader,
 } from './chromium.ts';
+import { confirm, readOutcome, rowOf } from './control-room/operator-steps.ts';
 
 const fixture = new BrowserFixture();
 let sandbox: Sandbox;
@@ -265,6 +266,19 @@ test('the demand slider raises the traffic of a live district and lowers it to z
   await page.getByRole('tab', { name: 'Cluster' }).click();
   await page.getByText('demand set to 0 vehicles per hour', { exact: true }).waitFor();
   expect(errors).toEqual([]);
+});
+
+test('greenwave up takes an operator’s command from the page, and still stops on request', async () => {
+  const { up, url } = await startUp(1, 13);
+  const { page, errors } = await open(fixture.browser, `${url}&view=signals`);
+  await waitForLeader(page);
+  await rowOf(page, 'x1').getByRole('button', { name: 'Override' }).click();
+  const flash = await confirm(page, 'Set x1 to flash until further notice');
+  expect(await readOutcome(flash)).toMatch(/^Done/);
+  expect(await rowOf(page, 'x1').innerText()).toMatch(/flash until further notice\s+web UI/);
+  expect(errors).toEqual([]);
+  up.signal('SIGINT');
+  expect(await up.ended()).toBe(0);
 });
 
 test('an action without the token is rejected and has no effect', async () => {

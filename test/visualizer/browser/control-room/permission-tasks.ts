@@ -73,10 +73,10 @@ export const testPermissions = (room: ControlRoom): void => {
     expect(await operate(page, url, { kind: 'acknowledge', about: ['x1'] })).toMatch(/^refused/);
 
     expect(await submitted).not.toContain('committed');
-    const refusals = [...room.nodes.values()].map((node) =>
-      node.findFact('wire.refused', ({ reason }) => reason.includes('only for x2')),
+    const journals = [...room.nodes.values()].flatMap(({ lines }) => lines);
+    expect(journals).toContainEqual(
+      expect.objectContaining({ kind: 'refused', reason: expect.stringContaining('only for x2') }),
     );
-    expect(refusals.filter(Boolean)).not.toEqual([]);
     expect(room.readBulbs(1)).toEqual(['EW/green', 'NS/red']);
 
     const { page: annsPage } = await room.open('ann');
