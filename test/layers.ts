@@ -44,7 +44,10 @@ export const LAYERS: Record<string, Layer> = {
       'gateways/inputs/wiring/resolve-sensor.ts',
     ],
   },
-  visualizer: { imports: [...nodes, 'xstate-tools', 'formats', 'gateways', 'districts'] },
+  visualizer: {
+    imports: [...nodes, 'xstate-tools', 'formats', 'gateways', 'districts'],
+    ports: ['studies/measures/signal-report.ts'],
+  },
   library: { imports: [...nodes, 'xstate-tools', 'formats', 'studies'] },
   cli: { imports: features },
   tools: { imports: [...features, 'library', 'cli'] },

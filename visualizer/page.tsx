@@ -7,6 +7,7 @@
  */
 import { effect, signal } from '@preact/signals';
 import { render } from 'preact';
+import type { PastChoice } from './model/event-log/local-period.ts';
 import { DropZone } from './shell/drop-zone.tsx';
 import { FileOpener } from './shell/file-opener.ts';
 import { FileReportDialog } from './shell/file-report.tsx';
@@ -14,6 +15,7 @@ import { panes } from './shell/panes.tsx';
 import { Shell } from './shell/shell.tsx';
 import { applyTheme } from './shell/theme.ts';
 import { readFragment, readQuery, writeQuery } from './sources/page-address.ts';
+import { writePastChoice } from './sources/past-source.ts';
 import type { Source } from './sources/source.ts';
 import {
   createSource,
@@ -49,10 +51,28 @@ const openAddress = (): void => {
   }
 };
 
+/** Opens a period of the live district, in a view that can show it, or else the present. */
+const openPast = (choice: PastChoice | undefined): void => {
+  writePastChoice(choice);
+  if (choice && !['intersection', 'measures', 'time-space'].some(panes.isOpen))
+    panes.show(0, 'intersection');
+  openAddress();
+  // The page is rendered anew, which would leave a keyboard user at its top.
+  requestAnimationFrame(() =>
+    document.querySelector<HTMLElement>('[role=tab][aria-selected=true]')?.focus(),
+  );
+};
+
 const Page = () => (
   <>
     {model.value && (
-      <Shell key={model.value} model={model.value} onNavigate={navigate} opener={opener} />
+      <Shell
+        key={model.value}
+        model={model.value}
+        onNavigate={navigate}
+        opener={opener}
+        onOpenPast={openPast}
+      />
     )}
     <DropZone opener={opener} />
     <FileReportDialog opener={opener} />

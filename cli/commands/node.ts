@@ -5,6 +5,7 @@ import { Option } from 'commander';
 import type { Store } from '../../actors/district/io/store.ts';
 import type { GreenwaveNode } from '../../actors/district/node/node.ts';
 import { eventLogFolder, recordNode } from '../../gateways/event-recorder/cabinet-recorders.ts';
+import { createExcerptReader } from '../../gateways/event-recorder/excerpt-reader.ts';
 import type { LampsShowing } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
@@ -280,11 +281,8 @@ const runUntilStopped = async (
   };
   const { clock, through } = openFaultChannel(id);
   if (!(await waitForRelease(exitCode))) return;
-  const eventLog = recordNode(id, intersection, {
-    district,
-    folder: eventLogFolder(district, options),
-    report: logError,
-  });
+  const folder = eventLogFolder(district, options);
+  const eventLog = recordNode(id, intersection, { district, folder, report: logError });
   const onStarted = (startedNode: GreenwaveNode, { isVolatile }: Store) => {
     startedNode.watch(eventLog.record);
     const storageText = isVolatile ? 'without persistent storage' : `storing data in ${data}`;
@@ -306,6 +304,7 @@ const runUntilStopped = async (
       shown: onLamps,
     }),
     journal,
+    readEventLog: createExcerptReader({ district, intersection, folder, hasDefaultChannels: true }),
     expectSensors: options.expectSensors === true,
     clock,
     through,

@@ -17,7 +17,7 @@ type CabinetEvent = Omit<LogEvent, 'device'>;
  * The alarm numbers for missing signal changes, for missing events of a node or its sensors, and for
  * the fallback cycle, which is marked even if the node never returns.
  */
-const GAP_ALARMS = { signals: 255, node: 254, fallback: 253 } as const;
+export const GAP_ALARMS = { signals: 255, node: 254, fallback: 253 } as const;
 const GAP_PARAMETERS: readonly number[] = Object.values(GAP_ALARMS);
 export type GapKind = keyof typeof GAP_ALARMS;
 

@@ -16,6 +16,7 @@ import { stripIntersectionLabels } from '../../protocol/district/numbers.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { RunNodeOptions } from '../../runtime/district/host/run-node-options.ts';
 import { recordEvents } from '../event-recorder/event-recorder.ts';
+import { createExcerptReader } from '../event-recorder/excerpt-reader.ts';
 import type { Status } from './controller/status.ts';
 import type { Contact } from './first-contact.ts';
 import { Member } from './member.ts';
@@ -160,6 +161,12 @@ export const runNtcip = async (options: NtcipOptions): Promise<RunningNtcip> => 
         sensors: member.sensors,
         signalControl: member.signalControl,
         lacks: ['lampOverrides', 'controlOverrides', 'calls'],
+        readEventLog: createExcerptReader({
+          district,
+          intersection,
+          folder: options.eventLog,
+          hasDefaultChannels: false,
+        }),
         began: alarms.attach,
       })
       .catch(async (error: unknown) => {

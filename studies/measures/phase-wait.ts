@@ -23,12 +23,13 @@ const SKIP_THRESHOLD_CYCLES = 1.5;
 
 export const phaseWait: Measure = {
   name: 'phase_wait',
-  title: 'mean wait from the last call to green in seconds, and skips (waits over 1.5 cycles)',
-  columns: ['TimeStamp', 'DeviceId', 'Phase', 'AvgPhaseWait', 'TotalSkips'],
+  title:
+    'mean and longest wait from the last call to green in seconds, and skips (waits over 1.5 cycles)',
+  columns: ['TimeStamp', 'DeviceId', 'Phase', 'AvgPhaseWait', 'TotalSkips', 'MaxPhaseWait'],
   codes: [GREEN, PHASE_CALL, PREEMPT_CALL, PREEMPT_END, CYCLE_LENGTH_CHANGE],
   isBinned: true,
   count: ({ device: DeviceId, binMs }, emit) => {
-    const sums = new Bins(binMs, () => ({ ms: 0, count: 0, skips: 0 }));
+    const sums = new Bins(binMs, () => ({ ms: 0, longestMs: 0, count: 0, skips: 0 }));
     const cycles: { readonly at: number; readonly lengthS: number }[] = [];
     const preemptions: Interval[] = [];
     const openPreemptions = new Set<number>();
@@ -49,6 +50,7 @@ export const phaseWait: Measure = {
       if (value === null || isPreempted) return;
       const sum = sums.at(to, value);
       sum.ms += to - from;
+      sum.longestMs = Math.max(sum.longestMs, to - from);
       sum.count += 1;
       if (to - from > cycleAt(from) * SKIP_THRESHOLD_CYCLES * 1000) sum.skips += 1;
     };
@@ -79,9 +81,10 @@ export const phaseWait: Measure = {
       },
       end: () => {
         flushWaits();
-        for (const [TimeStamp, Phase, { ms, count: waits, skips }] of sums) {
+        for (const [TimeStamp, Phase, { ms, longestMs, count: waits, skips }] of sums) {
           const AvgPhaseWait = ms / waits / 1000;
-          emit({ TimeStamp, DeviceId, Phase, AvgPhaseWait, TotalSkips: skips });
+          const MaxPhaseWait = longestMs / 1000;
+          emit({ TimeStamp, DeviceId, Phase, AvgPhaseWait, TotalSkips: skips, MaxPhaseWait });
         }
       },
     };

@@ -103,6 +103,16 @@ export class Network {
     await this.#ip(`link set p${this.#hostNumber(host)} up`);
   }
 
+  /** Limits a host's link in both directions, with a queue of 1 s. Undefined removes the limit. */
+  async limit(host: string, kbitPerS: number | undefined): Promise<void> {
+    const queue = kbitPerS ? `tbf rate ${kbitPerS}kbit burst 1600 latency 1s` : 'pfifo';
+    const ends = { [host]: 'eth0', switch: `p${this.#hostNumber(host)}` };
+    for (const [owner, device] of Object.entries(ends)) {
+      const command = `qdisc replace dev ${device} root ${queue}`;
+      await execute('tc', ['-n', this.#name(owner), ...command.split(' ')]);
+    }
+  }
+
   /** Drops all multicast for as long as the network exists. */
   async dropMulticast(): Promise<void> {
     await this.#nft('add chain bridge f unicast { type filter hook forward priority 1; }');

@@ -14,6 +14,7 @@ import {
 import type { JournalSnapshot } from '../../visualizer/model/snapshot.ts';
 import { openEventLogs } from '../../visualizer/sources/event-log-source.ts';
 import type { FileSource } from '../../visualizer/sources/file-source.ts';
+import { importFiles } from '../../visualizer/sources/import/import-files.ts';
 import { LampRecording } from '../../visualizer/views/time-space/lamp-recording.ts';
 
 const file = async (path: string) => new File([await readFile(path)], basename(path));
@@ -37,7 +38,7 @@ test('the web UI computes the same arrivals on green as greenwave measures', asy
   const fromMs = new Date('2026-05-12T08:15:00').getTime();
   const span = { fromMs: fromMs - 15 * 60_000, toMs: fromMs + 15 * 60_000 - 1 };
   const changes = new LampRecording().read(history, span).get('12') ?? [];
-  const arrivals = source.logged?.get('12')?.get('2')?.arrivals ?? [];
+  const arrivals = source.logged?.get('12')?.phases.get('2')?.arrivals ?? [];
   const passages = arrivals.map((arrivalMs) => ({ arrivalMs, leftMs: undefined }));
   const measures = computeApproachMeasures(
     findGreenPeriods(buildShownStrip(changes, ['2'], span)),
@@ -90,7 +91,23 @@ test('an event log without a detector table still lists each cabinet and phase',
   const [cabinet] = openingOf(source).streets.intersections;
   expect(cabinet).toMatchObject({ id: '12' });
   expect(cabinet?.groups.map(({ id }) => id)).toEqual(expect.arrayContaining(['2', '4']));
-  expect(source.logged?.get('12')?.get('2')).toMatchObject({ arrivals: [] });
+  expect(source.logged?.get('12')?.phases.get('2')).toMatchObject({ arrivals: [] });
+});
+
+test('a log that is opened with its district file has the file’s signal groups', async () => {
+  const csv =
+    'DeviceId,TimeStamp,EventId,Parameter\n3,2026-05-12 08:00:01,1,4\n3,2026-05-12 08:00:09,8,4';
+  const files = [await file('districts/arterial.json'), new File([csv], 'log.csv')];
+  const outcome = await importFiles(files);
+  expect(outcome).toMatchObject({ kind: 'districtLogs', logs: ['log.csv'] });
+  const content = 'content' in outcome ? outcome.content : undefined;
+  const { streets, lines } = openingOf(await openEventLogs(files.slice(1), content));
+  expect(streets.intersections.map(({ id }) => id)).toEqual(['a3']);
+  expect(lines?.[0]).toMatchObject({ lamps: { 'E-l': 'green', 'W-sr': 'red' } });
+  const other = new File([csv.replaceAll('\n3,', '\n99,')], 'log.csv');
+  await expect(openEventLogs([other], content)).rejects.toThrow(
+    'no intersection with the number 99',
+  );
 });
 
 test.each([
@@ -108,7 +125,7 @@ test.each([
     const csv = `TimeStamp,DeviceId,EventId,Parameter\n${rows.map((row) => `2025-11-02T${row}\n`).join('')}`;
     const table = 'DeviceId,Phase,Function,Parameter\n12,2,Advance,1\n';
     const source = await openEventLogs([new File([csv], 'x.csv'), new File([table], 'd.csv')]);
-    const arrivals = source.logged?.get('12')?.get('2')?.arrivals ?? [];
+    const arrivals = source.logged?.get('12')?.phases.get('2')?.arrivals ?? [];
     expect(arrivals.map((atMs) => new Date(atMs).getMinutes())).toEqual([20, 50]);
   },
 );

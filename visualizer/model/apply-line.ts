@@ -107,11 +107,12 @@ const applyByKind = (district: DistrictView, line: JournalLine): void => {
     case 'mode':
       updateNode(district, line, () => ({ control: line }));
       return;
-    case 'timeBase':
-      updateNode(district, line, () => ({
-        planAheadMs: line.planMs === undefined ? undefined : line.planMs - line.t,
-      }));
+    case 'timeBase': {
+      const planAheadMs = line.planMs === undefined ? undefined : line.planMs - line.t;
+      if (!district.nodes.has(line.node)) district.observedPlanAheadMs = planAheadMs;
+      updateNode(district, line, () => ({ planAheadMs }));
       return;
+    }
     case 'timetable':
       updateNode(district, line, () => ({ plan: line.plan.id }));
       return;

@@ -201,9 +201,11 @@ export interface Streets {
   readonly names?: Readonly<Record<string, string>>;
   /** The ids of the intersections at which traffic drives on the left, if any. */
   readonly leftHand?: readonly string[];
+  /** The zone in which times of day are shown. Without it, they are shown in the browser's. */
+  readonly timeZone?: string | undefined;
 }
 
-export const extractStreets = ({ intersections, links, numbered }: District): Streets => {
+export const extractStreets = ({ intersections, links, numbered, timeZone }: District): Streets => {
   const named = numbered?.intersections.flatMap(({ id, name }) => (name ? [[id, name]] : [])) ?? [];
   const leftHand =
     numbered?.intersections.flatMap(({ id, drivingSide }) =>
@@ -212,6 +214,7 @@ export const extractStreets = ({ intersections, links, numbered }: District): St
   return {
     intersections,
     links,
+    ...(timeZone !== undefined && { timeZone }),
     ...(leftHand.length > 0 && { leftHand }),
     ...(named.length > 0 && { names: Object.fromEntries(named) }),
   };
@@ -246,6 +249,8 @@ export interface DistrictView {
   electedTerms?: Readonly<Record<string, number>>;
   /** The cluster that an observer, such as `greenwave watch`, follows. */
   observedCluster?: string;
+  /** The `planAheadMs` of an observer, which follows the leader's time as the nodes do. */
+  observedPlanAheadMs?: number | undefined;
   /** The latest episodes that can be replayed, oldest first. */
   episodes: readonly Episode[];
   /** The first violated invariant. */
@@ -323,7 +328,7 @@ export const createEmptyView = (name: string, streets: Streets): DistrictView =>
 /** Adds any new intersections to the district model, together with their nodes and links. */
 export const addStreets = (
   district: DistrictView,
-  { intersections, links, names, leftHand }: Streets,
+  { intersections, links, names, leftHand, timeZone }: Streets,
 ): void => {
   const known = new Set(district.streets.intersections.map(({ id }) => id));
   const added = intersections.filter(({ id }) => !known.has(id));
@@ -346,6 +351,7 @@ export const addStreets = (
     ...district.streets,
     ...(names && { names }),
     ...(leftHand && { leftHand }),
+    ...(timeZone !== undefined && { timeZone }),
     intersections: [...district.streets.intersections, ...added],
     links: [
       ...district.streets.links,

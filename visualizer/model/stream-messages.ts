@@ -100,3 +100,6 @@ export interface ActionRequest {
 /** Returns the address of a stream of the page's server, with the token that a reader may need. */
 export const formatStreamUrl = (host: string, path: string, token: string | undefined): string =>
   `ws://${host}${path}${token === undefined ? '' : `?${new URLSearchParams({ token })}`}`;
+
+/** A parameter of the stream's URL, for a page that has no use for the retained lines. */
+export const OMITS_BACKLOG = 'omitsBacklog';

@@ -46,7 +46,7 @@ export type RouteHandler = (path: string, response: ServerResponse) => boolean;
 
 /** The source of the messages that clients receive over their WebSockets. */
 export interface Stream {
-  join(page: WebSocket): void;
+  join(page: WebSocket, url?: string): void;
   close(): void;
 }
 
@@ -191,7 +191,7 @@ export const createPageRoutes = (
     upgrade: (request, socket, head) => {
       const stream = streams.get(pathOf(request));
       if (!stream) return false;
-      sockets.handleUpgrade(request, socket, head, (client) => stream.join(client));
+      sockets.handleUpgrade(request, socket, head, (client) => stream.join(client, request.url));
       return true;
     },
   };

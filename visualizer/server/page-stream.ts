@@ -36,6 +36,7 @@ import {
   type ClientMessage,
   type ContextRequest,
   type DefinitionsRequest,
+  OMITS_BACKLOG,
   OPEN_QUERIES_MAX,
   type OperationRequest,
   type QueryRequest,
@@ -181,13 +182,14 @@ export class PageStream {
   }
 
   /** Adds a client. Sends it the retained history, and then every new line. */
-  join(page: WebSocket): void {
+  join(page: WebSocket, url = ''): void {
     if (!this.#pages.admit(page)) return;
     // Flush queued lines before adding the client. The history already includes them, so the client
     // would otherwise receive them twice.
     this.#flush();
     this.#pages.add(page);
-    void this.#sendHistory(page);
+    const omitsBacklog = new URLSearchParams(url.split('?')[1]).has(OMITS_BACKLOG);
+    void this.#sendHistory(page, { omitsBacklog });
     let actions = 0;
     let second = 0;
     let openQueries = 0;
@@ -235,9 +237,10 @@ export class PageStream {
    * Sends each batch only after the previous one is written. The whole history can be larger than
    * what may be buffered for a client.
    */
-  async #sendHistory(page: WebSocket): Promise<void> {
+  async #sendHistory(page: WebSocket, { omitsBacklog = false } = {}): Promise<void> {
     const source = this.#source;
-    const { lines = [], ...opening } = source.history.toSnapshot();
+    const { lines: retained = [], ...opening } = source.history.toSnapshot();
+    const lines = omitsBacklog ? [] : retained;
     const control = this.#control;
     const permissions =
       typeof control === 'string'

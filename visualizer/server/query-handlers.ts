@@ -1,6 +1,9 @@
 /** Answers the queries of `model/queries.ts`. A handler throws an `OperatorError` to refuse. */
+import { runningPlanOf } from '../../machines/district/commands/adjustments.ts';
+import { hasCorridorPlan } from '../../machines/district/commands/plan-ids.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { DistrictSession } from '../../runtime/district/operator/district-session.ts';
+import { EventLogClient } from '../../runtime/district/operator/event-log-client.ts';
 import type { Observer } from '../../runtime/district/operator/observer.ts';
 import { readAgreedPlans } from '../../runtime/district/operator/plan-proposal.ts';
 import type { Query, QueryAnswers, QueryKind } from '../model/queries.ts';
@@ -15,12 +18,24 @@ export interface QueryContext {
   readonly signal: AbortSignal;
 }
 
+const logClients = new WeakMap<Observer['node'], EventLogClient>();
+
 const handlers: {
   readonly [K in QueryKind]: (
     query: Query<K>,
     context: QueryContext,
   ) => QueryAnswers[K] | Promise<QueryAnswers[K]>;
 } = {
+  eventLog: ({ node, fromMs, toMs, isSequel }, { observer, signal }) =>
+    logClients
+      .getOrInsertComputed(observer.node, () => new EventLogClient(observer))
+      .fetch(node, { fromMs, toMs, isSequel }, signal),
+  midnightPlans: (_, { district, session }) => {
+    const state = session.state();
+    const running = hasCorridorPlan(state) ? undefined : runningPlanOf(state);
+    const { plans } = readAgreedPlans({ state, district });
+    return running ? [running, ...plans] : plans;
+  },
   planNames: (_, { district, session }) =>
     readAgreedPlans({ state: session.state(), district }).plans.map(({ id }) => id),
 };

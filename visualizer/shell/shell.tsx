@@ -1,6 +1,7 @@
 /** The layout around the views: the top bar, the panes, the side panel and the time bar. */
 
 import { OutcomeList } from '../elements/outcome-list.tsx';
+import type { PastChoice } from '../model/event-log/local-period.ts';
 import type { SourceAddress } from '../sources/source-address.ts';
 import type { ViewModel } from '../view-model/view-model.ts';
 import { ActorTimeBar } from '../views/actors/actor-time-bar.tsx';
@@ -10,6 +11,7 @@ import { useKeyboardShortcuts } from './keyboard-shortcuts.ts';
 import { MachinesPane, useActorsModel } from './machines-pane.tsx';
 import { NoticeLine } from './notice-line.tsx';
 import { Panes, panes } from './panes.tsx';
+import { PastBanner, PastForm } from './past-controls.tsx';
 import { SidePanel } from './side-panel.tsx';
 import { TimeBar } from './time-bar.tsx';
 import { TopBar } from './top-bar.tsx';
@@ -19,9 +21,10 @@ interface Props {
   readonly model: ViewModel;
   readonly onNavigate: (address: SourceAddress) => void;
   readonly opener: FileOpener;
+  readonly onOpenPast: (choice: PastChoice | undefined) => void;
 }
 
-export const Shell = ({ model, onNavigate, opener }: Props) => {
+export const Shell = ({ model, onNavigate, opener, onOpenPast }: Props) => {
   useKeyboardShortcuts(model);
   const actors = useActorsModel(model);
   const hasMap = !model.isMachinesOnly.value && panes.isOpen('map');
@@ -29,6 +32,7 @@ export const Shell = ({ model, onNavigate, opener }: Props) => {
     <div class="shell" data-currency={model.currency.value}>
       <TopBar model={model} onNavigate={onNavigate} opener={opener} />
       <ErrorBanner model={model} />
+      <PastBanner model={model} onOpen={onOpenPast} />
       {!hasMap && <StartUpBanner model={model} />}
       <main>
         {model.isMachinesOnly.value ? (
@@ -41,7 +45,13 @@ export const Shell = ({ model, onNavigate, opener }: Props) => {
           </>
         )}
       </main>
-      {actors.isShown.value ? <ActorTimeBar model={actors} /> : <TimeBar model={model} />}
+      {actors.isShown.value ? (
+        <ActorTimeBar model={actors} />
+      ) : (
+        <TimeBar model={model}>
+          <PastForm model={model} onOpen={onOpenPast} />
+        </TimeBar>
+      )}
       <NoticeLine model={model} />
     </div>
   );

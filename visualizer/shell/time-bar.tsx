@@ -3,6 +3,7 @@
  * journal and share a link.
  */
 
+import type { RenderableProps } from 'preact';
 import { PlaybackButtons } from '../elements/playback-buttons.tsx';
 import type { Note } from '../model/district-view.ts';
 import { serialiseJournal } from '../sources/file-source.ts';
@@ -12,7 +13,7 @@ import { downloadFile } from './download.ts';
 
 const SPEEDS = [0.1, 0.25, 0.5, 1, 2, 5, 10, 30];
 
-export const TimeBar = ({ model }: { model: ViewModel }) => {
+export const TimeBar = ({ model, children }: RenderableProps<{ model: ViewModel }>) => {
   const frame = model.throttledFrame.value;
   const mode = model.mode.value;
   const isPaused = mode.kind === 'still' && !model.replay.position.value?.isPlaying;
@@ -44,6 +45,7 @@ export const TimeBar = ({ model }: { model: ViewModel }) => {
           </option>
         ))}
       </select>
+      {children}
       <ExportButtons model={model} />
     </footer>
   );

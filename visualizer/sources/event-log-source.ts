@@ -11,8 +11,10 @@ import { detectLogFormat } from '../../formats/event-log/formats/log-format.ts';
 import { createMemorySource, type LogSource } from '../../formats/event-log/formats/log-source.ts';
 import { LogError } from '../../formats/event-log/log-error.ts';
 import { compareEvents, type LogEvent } from '../../formats/event-log/log-event.ts';
-import { createActivityReader } from './event-log-activity.ts';
-import { convertEventLog } from './event-log-journal.ts';
+import { checkDistrict } from '../../protocol/district/check-district.ts';
+import { extractStreets } from '../model/district-view.ts';
+import { convertLog, mergeLines } from '../model/event-log/logged-journal.ts';
+import { describeSignals } from './event-log-signals.ts';
 import { readFileBytes } from './file-bytes.ts';
 import { FileSource } from './file-source.ts';
 
@@ -25,10 +27,15 @@ const DETECTORS_BYTES_MAX = 2_000_000;
 const EVENTS_MAX = 2_000_000;
 
 /**
- * Opens event logs as a journal source. Throws an error with a user-facing message if they cannot
- * be loaded.
+ * Opens event logs as a journal source, with the geometry and the names of a valid district file
+ * if there is one. Throws an error with a user-facing message if they cannot be loaded.
  */
-export const openEventLogs = async (files: readonly File[]): Promise<FileSource> => {
+export const openEventLogs = async (
+  files: readonly File[],
+  districtFile?: object,
+): Promise<FileSource> => {
+  const checked = districtFile && checkDistrict(districtFile);
+  const district = checked && 'district' in checked ? checked.district : undefined;
   const detectors: Detector[] = [];
   const all: LogEvent[] = [];
   const summaries: LogSummary[] = [];
@@ -58,8 +65,18 @@ export const openEventLogs = async (files: readonly File[]): Promise<FileSource>
     .concat(sorter.release())
     .filter(({ isRepeated }) => !isRepeated);
   const name = files.map((file) => file.name).join(', ');
-  const { opening, logged } = convertEventLog(name, events, detectors);
-  return new FileSource(name, opening, logged, createActivityReader(events, detectors));
+  const signals = describeSignals(events, detectors, district);
+  const logged = new Map(signals.map((one) => [one.intersection.id, convertLog(one)]));
+  const intersections = signals.map(({ intersection }) => intersection);
+  const links = district?.links.filter(({ from, to }) => logged.has(from) && logged.has(to)) ?? [];
+  // The times of a file are local already.
+  const streets = {
+    ...(district && extractStreets(district)),
+    intersections,
+    links,
+    timeZone: undefined,
+  };
+  return new FileSource(name, { name, streets, lines: mergeLines(logged.values()) }, logged);
 };
 
 /** Parses a detector table. Returns undefined if the file is not a detector table. */

@@ -9,8 +9,9 @@ import { InputDecoder } from '../../protocol/input-text.ts';
 import { tryParseJson } from '../../protocol/json.ts';
 import { applyLine } from '../model/apply-line.ts';
 import { createEmptyView, type Streets } from '../model/district-view.ts';
+import type { ConvertedLogs } from '../model/event-log/logged-journal.ts';
 import type { JournalSnapshot } from '../model/snapshot.ts';
-import type { LoggedPhases, Source, SourceListener } from './source.ts';
+import type { Source, SourceListener } from './source.ts';
 
 /**
  * Decodes a journal file to text. Supports UTF-16, which the `>` operator of Windows PowerShell
@@ -92,17 +93,10 @@ export class FileSource implements Source {
   readonly kind = 'file';
   readonly title: string;
   readonly readOnly = 'a saved journal cannot be modified';
-  readonly logged?: LoggedPhases;
-  readonly activityOf: Source['activityOf'];
+  readonly logged?: ConvertedLogs;
   readonly #snapshot: JournalSnapshot;
 
-  constructor(
-    title: string,
-    snapshot: JournalSnapshot,
-    logged?: LoggedPhases,
-    activityOf?: Source['activityOf'],
-  ) {
-    this.activityOf = activityOf;
+  constructor(title: string, snapshot: JournalSnapshot, logged?: ConvertedLogs) {
     this.title = title;
     this.#snapshot = snapshot;
     if (logged) this.logged = logged;

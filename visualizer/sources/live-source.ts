@@ -19,6 +19,7 @@ import type { JournalSnapshot } from '../model/snapshot.ts';
 import {
   type ClientMessage,
   formatStreamUrl,
+  OMITS_BACKLOG,
   OPEN_QUERIES_MAX,
   type ServerMessage,
   STREAM_PATH,
@@ -54,6 +55,7 @@ export class LiveSource implements Source, ServiceClient {
   isAvailable = false;
   operator: Operator | undefined;
   readonly #host: string;
+  readonly #omitsBacklog: boolean;
   readonly #token: string | undefined;
   readonly #pendingRequests = new Map<number, (reply: Reply) => void>();
   /** The queries that wait until fewer are unanswered. */
@@ -67,7 +69,8 @@ export class LiveSource implements Source, ServiceClient {
   #nextReadingMs = 0;
   #isClosed = false;
 
-  constructor(host: string, token: string | undefined) {
+  constructor(host: string, token: string | undefined, { omitsBacklog = false } = {}) {
+    this.#omitsBacklog = omitsBacklog;
     this.#host = host;
     this.#token = token;
   }
@@ -87,7 +90,9 @@ export class LiveSource implements Source, ServiceClient {
 
   /** A retry reports no state of its own, so that the page says steadily that it is disconnected. */
   #connect(listener: SourceListener): void {
-    const socket = new WebSocket(formatStreamUrl(this.#host, STREAM_PATH, this.#token));
+    const url = new URL(formatStreamUrl(this.#host, STREAM_PATH, this.#token));
+    if (this.#omitsBacklog) url.searchParams.set(OMITS_BACKLOG, '');
+    const socket = new WebSocket(url);
     this.#socket = socket;
     socket.addEventListener('message', ({ data }) =>
       this.#onMessage(JSON.parse(String(data)) as ServerMessage, listener),

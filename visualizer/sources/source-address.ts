@@ -6,6 +6,7 @@
 import { loadToken } from './access-token.ts';
 import { LiveSource } from './live-source.ts';
 import { writeQuery } from './page-address.ts';
+import { PastSource, readPastChoice, writePastChoice } from './past-source.ts';
 import { parseSimulationQuery } from './simulation-link.ts';
 import type { SimulationSpec } from './simulation-messages.ts';
 import { SimulationSource } from './simulation-source.ts';
@@ -15,10 +16,12 @@ export type SourceAddress =
   | { readonly kind: 'city'; readonly plan: SimulationSpec }
   | { readonly kind: 'live'; readonly host: string; readonly token: string | undefined };
 
-export const createSource = (address: SourceAddress): Source =>
-  address.kind === 'city'
-    ? new SimulationSource(address.plan)
-    : new LiveSource(address.host, address.token);
+export const createSource = (address: SourceAddress): Source => {
+  if (address.kind === 'city') return new SimulationSource(address.plan);
+  const choice = readPastChoice();
+  const live = new LiveSource(address.host, address.token, { omitsBacklog: choice !== undefined });
+  return choice ? new PastSource(live, choice) : live;
+};
 
 /**
  * Selects the data source: the live district if the server streams one, otherwise a simulation. A
@@ -39,8 +42,10 @@ const resolveLiveAddress = (address: Location): SourceAddress => ({
 });
 
 /** Names a new source in the address: a district of the menu, a file, or else the live district. */
-export const writeSource = ({ district, file }: { district?: string; file?: string }): void =>
+export const writeSource = ({ district, file }: { district?: string; file?: string }): void => {
+  writePastChoice(undefined);
   writeQuery({ district, file, t: undefined, done: undefined });
+};
 
 /** True if the web UI's server streams a live district. */
 export const isServedLive = (): boolean =>

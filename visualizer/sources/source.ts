@@ -4,9 +4,8 @@
 
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import type { GroupForecast } from '../../protocol/district/status/signal-forecast.ts';
-import type { TimeRange } from '../../simulation/traffic/lamp-strip.ts';
 import type { Action, ActionKind } from '../model/actions.ts';
-import type { GreenEnd } from '../model/measures/green-ends.ts';
+import type { ConvertedLogs } from '../model/event-log/logged-journal.ts';
 import type { Operation, OperationOptions, Operator, Outcome } from '../model/operations.ts';
 import type { Query, QueryAnswers, QueryKind } from '../model/queries.ts';
 import type { JournalSnapshot } from '../model/snapshot.ts';
@@ -44,15 +43,6 @@ export interface SimulationClock {
   /** Advances virtual time by a single step of `ms` milliseconds. */
   step(ms: number): void;
 }
-
-/** Event log data for one signal group, in chronological order. */
-export interface LoggedPhase {
-  /** Times at which the signal group's detectors registered vehicle arrivals. */
-  readonly arrivals: readonly number[];
-  /** The reason why each green of the signal group ended, such as gap-out or max-out. */
-  readonly ends: readonly GreenEnd[];
-}
-export type LoggedPhases = ReadonlyMap<string, ReadonlyMap<string, LoggedPhase>>;
 
 /** The queries and operations of a live district. */
 export interface ServiceClient {
@@ -102,13 +92,10 @@ export interface Source {
    * journal.
    */
   allContents?(): Promise<ReadonlyMap<string, object>>;
-  /**
-   * Vehicle arrivals and green terminations from controller event logs, keyed by intersection and
-   * then by signal group.
-   */
-  readonly logged?: LoggedPhases;
-  /** Returns the detector, call and termination events of an event log as `activity` lines. */
-  readonly activityOf?: ((intersection: string, range: TimeRange) => JournalLine[]) | undefined;
+  /** Present if the journal was converted from event logs, which have more than its lamps. */
+  readonly logged?: ConvertedLogs;
+  /** The time at which playback pauses when the first snapshot arrives. Default: it follows the end. */
+  readonly startMs?: number | undefined;
   /** Returns a shareable URL for a point in time. Present only if the source supports links. */
   linkTo?(atMs: number): string;
 }

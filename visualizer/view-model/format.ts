@@ -6,6 +6,17 @@
  */
 const UNIX_TIME_MS_MIN = 1e11;
 
+let zone: { readonly timeZone?: string } = {};
+
+/** Shows all times of day in the district's time zone, or else in the browser's. */
+export const setTimeZone = (timeZone: string | undefined): void => {
+  zone = timeZone === undefined ? {} : { timeZone };
+  clockFormat = createClockFormat();
+};
+
+const createClockFormat = () => new Intl.DateTimeFormat('en-GB', { ...zone, timeStyle: 'medium' });
+let clockFormat = createClockFormat();
+
 /** True if a timestamp is shown as a time of day rather than as elapsed time. */
 export const isTimeOfDay = (t: number): boolean => t >= UNIX_TIME_MS_MIN;
 
@@ -16,7 +27,7 @@ export const isTimeOfDay = (t: number): boolean => t >= UNIX_TIME_MS_MIN;
 export const formatTimestamp = (t: number): string => {
   if (t >= UNIX_TIME_MS_MIN) {
     const date = new Date(t);
-    return `${date.toLocaleTimeString('en-GB')}.${String(date.getMilliseconds()).padStart(3, '0')}`;
+    return `${clockFormat.format(date)}.${String(date.getMilliseconds()).padStart(3, '0')}`;
   }
   const seconds = Math.floor(t / 1000);
   const parts = [Math.floor(seconds / 3600), Math.floor(seconds / 60) % 60, seconds % 60];
@@ -34,9 +45,9 @@ export const formatExpiry = (untilMs: number | undefined, t: number): string => 
   if (untilMs < UNIX_TIME_MS_MIN)
     return `until ${formatTimestamp(untilMs).slice(0, -'.000'.length)}`;
   const [end, now] = [new Date(untilMs), new Date(t)];
-  const time = end.toLocaleTimeString('en-GB', { hour: '2-digit', minute: '2-digit' });
-  const isToday = end.toDateString() === now.toDateString();
-  const day = end.toLocaleDateString('en-GB', { day: 'numeric', month: 'short' });
+  const time = end.toLocaleTimeString('en-GB', { ...zone, hour: '2-digit', minute: '2-digit' });
+  const isToday = end.toLocaleDateString('en-GB', zone) === now.toLocaleDateString('en-GB', zone);
+  const day = end.toLocaleDateString('en-GB', { ...zone, day: 'numeric', month: 'short' });
   return `until ${isToday ? time : `${day}, ${time}`}`;
 };
 

@@ -15,6 +15,7 @@ import type { Episode } from '../model/episode-view.ts';
 import { History, RETENTION_MS } from '../model/history.ts';
 import type { JournalSnapshot } from '../model/snapshot.ts';
 import type { ConnectionState, Currency, Source, SourceListener } from '../sources/source.ts';
+import { setTimeZone } from './format.ts';
 import { OperatorModel } from './operator-model.ts';
 import { ReplayPlayer } from './replay-player.ts';
 
@@ -114,9 +115,12 @@ export class ViewModel implements SourceListener {
   }
 
   onSnapshot(snapshot: JournalSnapshot): void {
+    const { startMs } = this.source;
+    if (!this.#history && startMs !== undefined) this.mode.value = { kind: 'still', atMs: startMs };
     const isEndless = this.source.kind === 'live' || this.source.kind === 'city';
     this.#history = new History(snapshot, isEndless ? { retentionMs: RETENTION_MS } : {});
     this.#reachedMs = this.#history.lastMs;
+    setTimeZone(snapshot.streets.timeZone);
     this.isMachinesOnly.value = snapshot.picture?.isMachinesOnly === true;
     this.route.value = [];
     // An address may name an intersection without its node.

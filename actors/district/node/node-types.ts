@@ -10,6 +10,7 @@ import type { Forecast } from '../../../machines/signals/vehicle-detection/links
 import type { encode } from '../../../protocol/cluster/codec.ts';
 import type { AlarmKind } from '../../../protocol/district/alarm-table.ts';
 import type { decode } from '../../../protocol/district/events/codec.ts';
+import type { ExcerptRequest } from '../../../protocol/district/events/event-log-messages.ts';
 import type { Message } from '../../../protocol/district/events/messages.ts';
 import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import type { NodeFeature } from '../../../protocol/district/log/features.ts';
@@ -26,6 +27,7 @@ import type {
   ClusterNodeOptions,
 } from '../../node/cluster-node.ts';
 import type { Answer } from '../../requests/request-client.ts';
+import type { ReadExcerpt } from '../io/event-log.ts';
 import type { OpenLamps } from '../io/lamps.ts';
 import type { OpenSensors } from '../io/sensors.ts';
 import type { Store } from '../io/store.ts';
@@ -110,6 +112,8 @@ export interface NodeOptions extends ClusterNodeOptions {
    * example, flash and dark orders if `lampOverrides` is listed.
    */
   readonly lacks?: readonly NodeFeature[];
+  /** Reads the cabinet's event log for observers. Without it, the node serves no event log. */
+  readonly readEventLog?: ReadExcerpt | undefined;
 }
 
 /** The descriptions of a node's intersection. */
@@ -226,6 +230,11 @@ export interface GreenwaveNode extends ClusterNode {
   acknowledge(about: string, by: string, alarm?: string): void;
   /** Sends a message to one peer, at most once. */
   send(message: Message, to: string): void;
+  /** Asks a node for a part of its event log. It responds with `node.logPart`. */
+  askForEventLog(
+    node: string,
+    ask: ExcerptRequest & Record<'ticket' | 'offset' | 'charsMax', number>,
+  ): void;
   /** Asks every node and gateway which key records it has. They respond with `keys.report`. */
   askForKeyReports(): void;
   /**

@@ -18,6 +18,7 @@ import { attachLeaseReasons } from '../observability/lease-reasons.ts';
 import { findSigningProblem } from '../wire/command-signature.ts';
 import { CommandSubmitter } from './command-submitter.ts';
 import { connectDescription, withRunningDescription } from './described-node.ts';
+import { serveEventLog } from './event-log-responder.ts';
 import type { GreenwaveNode, NodeOptions } from './node-types.ts';
 import {
   createNodeWiring,
@@ -62,6 +63,7 @@ export const createNode = (
   const description = connectDescription(wiring, options);
   const { alarms, forecast, watchers } = createStatusResponder(wiring, options, description);
   if (!options.isObserver) serveState(wiring, id);
+  if (options.readEventLog) serveEventLog(wiring, { clock, read: options.readEventLog });
   const requests = new RequestClient(cluster.sendTimeSensitive);
   cluster.watch(requests.onEvent);
   const submitter = new CommandSubmitter({

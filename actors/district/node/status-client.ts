@@ -6,7 +6,7 @@ import type { NodeWiring } from './node-wiring.ts';
 export const createStatusClient = (
   wiring: NodeWiring,
   district: string,
-): Pick<GreenwaveNode, 'survey' | 'acknowledge' | 'askForKeyReports'> => {
+): Pick<GreenwaveNode, 'survey' | 'acknowledge' | 'askForKeyReports' | 'askForEventLog'> => {
   /**
    * The address to which other nodes send their replies. It is unknown until the transport is open,
    * so earlier requests are dropped.
@@ -36,6 +36,11 @@ export const createStatusClient = (
       if (!reply) return;
       const kind = alarm !== undefined && { alarm };
       wiring.sendMessage({ type: 'node.acknowledge', district, about, ...kind, by, reply });
+    },
+    askForEventLog: (node, { isSequel, ...ask }) => {
+      if (!reply) return;
+      const sequel = isSequel && { isSequel };
+      wiring.sendMessage({ type: 'node.fetchLog', district, reply, ...ask, ...sequel }, node);
     },
     askForKeyReports: () => {
       if (reply) wiring.sendMessage({ type: 'keys.ask', district });

@@ -78,6 +78,7 @@ export const createStatusResponder = (
       ...collectStatusValues((name) => statusReaders[name](wiring.stateOf)),
       wallMs: wiring.majorityClock.read().wallMs,
       timeBase: readTimeBaseStatus(wiring.stateOf, clock.now()),
+      ...(options.readEventLog && { servesEventLog: true }),
       ...getQuorum(),
       ...getCommit(),
       ...details,

@@ -10,7 +10,12 @@ import type { SenderRules } from '../../wire/sender-rules.ts';
 
 export const DISTRICT_SENDER_RULES: SenderRules = {
   // A gateway forwards traffic forecasts from other districts.
-  observerMessages: new Set(['phases.ask', 'node.acknowledge', 'arrivals.forecast']),
+  observerMessages: new Set([
+    'phases.ask',
+    'node.acknowledge',
+    'arrivals.forecast',
+    'node.fetchLog',
+  ]),
   needsOperator: (message: Message) =>
     message.type === 'node.acknowledge' ||
     (message.type === 'replica.propose' && isOperatorCommand(message.command)),

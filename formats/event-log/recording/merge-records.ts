@@ -59,5 +59,5 @@ async function* mergeIterators(iterators: readonly Records[]): AsyncGenerator<Ca
   }
 }
 
-const compareCabinetEvents = (one: CabinetEvent, other: CabinetEvent): number =>
+export const compareCabinetEvents = (one: CabinetEvent, other: CabinetEvent): number =>
   one.at - other.at || one.code - other.code || one.parameter - other.parameter;

@@ -14,7 +14,7 @@ import type { LogEvent } from '../log-event.ts';
 const SPLIT_CODES = 16;
 
 /** True for an event whose parameter holds until the next one: a plan's values, or the flash status. */
-const isSetting = (code: number): boolean =>
+export const isSetting = (code: number): boolean =>
   (code >= PATTERN_CHANGE && code < SPLIT_CHANGE_FIRST + SPLIT_CODES) ||
   (code >= SPLIT_CHANGE_17 && code < SPLIT_CHANGE_17 + SPLIT_CODES) ||
   code === ADDITIONAL_CYCLE_LENGTH ||

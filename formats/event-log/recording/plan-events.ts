@@ -22,6 +22,36 @@ const FREE_PATTERN = 254;
 const PARAMETER_MAX = 255;
 const SPLITS_MAX = 32;
 
+interface PlanContext extends Pick<RecordingContext, 'intersection' | 'clockLeadS'> {
+  readonly numbers: Pick<RecordingContext['numbers'], 'groups'>;
+}
+
+/** Without a plan, every value is 0. Tools recognise free operation by a cycle length of 0. */
+export const listPlanParameters = (
+  plan: Plan | undefined,
+  { intersection, numbers, clockLeadS = 0 }: PlanContext,
+): [code: number, parameter: number][] => {
+  const { cycleS, offsetS } = plan ? cycleTimingOf(plan, intersection.id) : NO_CYCLE;
+  const planned = plan?.intersections.find(({ id }) => id === intersection.id)?.splits ?? [];
+  const splits = intersection.groups.flatMap(({ id }): [number, number][] => {
+    const phase = numbers.groups.get(id) ?? Infinity;
+    const stages = intersection.stages.filter((stage) =>
+      (isProtectedTurn(intersection, id) ? stage.green : greenGroupsOf(stage)).includes(id),
+    );
+    const own = planned.filter(({ stage }) => stages.some((one) => one.id === stage));
+    const splitS = own.reduce((sum, one) => sum + one.splitS, 0);
+    return phase <= SPLITS_MAX ? [[splitCode(phase), splitS]] : [];
+  });
+  return [
+    [CYCLE_LENGTH_CHANGE, Math.min(cycleS, PARAMETER_MAX)],
+    [ADDITIONAL_CYCLE_LENGTH, Math.max(0, cycleS - PARAMETER_MAX)],
+    [OFFSET_CHANGE, cycleS > 0 ? mod(roundToMs(offsetS - clockLeadS), cycleS) : 0],
+    // If a pedestrian signal group and a vehicle signal group share a phase number, use the
+    // vehicle split.
+    ...new Map(splits.reverse()),
+  ];
+};
+
 export const createPlanEvents = ({
   intersection,
   numbers,
@@ -42,28 +72,8 @@ export const createPlanEvents = ({
   let isStarting = false;
   const followsPlan = (mode: string): boolean => mode === 'coordinated' || mode === 'fixed';
 
-  /** Without a plan, every value is 0. Tools recognise free operation by a cycle length of 0. */
-  const computeParameters = (plan: Plan | undefined): [code: number, parameter: number][] => {
-    const { cycleS, offsetS } = plan ? cycleTimingOf(plan, intersection.id) : NO_CYCLE;
-    const planned = plan?.intersections.find(({ id }) => id === intersection.id)?.splits ?? [];
-    const splits = intersection.groups.flatMap(({ id }): [number, number][] => {
-      const phase = numbers.groups.get(id) ?? Infinity;
-      const stages = intersection.stages.filter((stage) =>
-        (isProtectedTurn(intersection, id) ? stage.green : greenGroupsOf(stage)).includes(id),
-      );
-      const own = planned.filter(({ stage }) => stages.some((one) => one.id === stage));
-      const splitS = own.reduce((sum, one) => sum + one.splitS, 0);
-      return phase <= SPLITS_MAX ? [[splitCode(phase), splitS]] : [];
-    });
-    return [
-      [CYCLE_LENGTH_CHANGE, Math.min(cycleS, PARAMETER_MAX)],
-      [ADDITIONAL_CYCLE_LENGTH, Math.max(0, cycleS - PARAMETER_MAX)],
-      [OFFSET_CHANGE, cycleS > 0 ? mod(roundToMs(offsetS - clockLeadS), cycleS) : 0],
-      // If a pedestrian signal group and a vehicle signal group share a phase number, use the
-      // vehicle split.
-      ...new Map(splits.reverse()),
-    ];
-  };
+  const computeParameters = (plan: Plan | undefined) =>
+    listPlanParameters(plan, { intersection, numbers, clockLeadS });
 
   const describePlan = (id: string | null): [code: number, parameter: number][] => {
     const plan = adopted?.id === id ? adopted : undefined;

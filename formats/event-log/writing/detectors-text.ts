@@ -4,6 +4,7 @@ import type { Intersection, NumberedIntersection } from '../../../protocol/distr
 import { numbersOf } from '../../../protocol/district/numbers.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { formatCsv } from '../../csv/csv-text.ts';
+import type { Detector } from '../detectors.ts';
 
 export const DETECTORS_HEADER = 'DeviceId,Phase,Function,Parameter\n';
 
@@ -27,12 +28,12 @@ export const statesChannels = (district: District, intersection: Intersection): 
     (lane) => (lane.number ?? lane.advanceNumber) !== undefined,
   );
 
-/** Returns one CSV row for each combination of a lane's loop and a phase that serves the lane. */
-export const formatDetectorRows = (
+/** Lists each combination of a lane's loop and a phase that serves the lane. */
+export const listDetectors = (
   district: District,
   intersection: Intersection,
   { hasDefaultChannels }: DetectorOptions,
-): string => {
+): Omit<Detector, 'device'>[] => {
   const { id, groups } = intersection;
   const numbers = numbersOf(district).intersections.get(id);
   const stated = (field: 'number' | 'advanceNumber') =>
@@ -41,15 +42,26 @@ export const formatDetectorRows = (
     ['Advance', hasDefaultChannels ? numbers?.advances : stated('advanceNumber')],
     ['Presence', hasDefaultChannels ? numbers?.stopLines : stated('number')],
   ] as const;
-  const rows = groups.flatMap(({ id: group, kind, movements = [] }) => {
+  return groups.flatMap(({ id: group, kind, movements = [] }) => {
     const lanes = kind === 'pedestrian' ? [] : [...new Set(movements.map(({ from }) => from))];
     const phase = numbers?.groups.get(group);
     return lanes.flatMap((lane) =>
       loops.flatMap(([purpose, channels]) => {
         const channel = channels?.get(lane);
-        return channel === undefined ? [] : [[numbers?.device, phase, purpose, channel]];
+        return channel === undefined || phase === undefined ? [] : [{ phase, purpose, channel }];
       }),
     );
   });
-  return formatCsv(rows);
+};
+
+export const formatDetectorRows = (
+  district: District,
+  intersection: Intersection,
+  options: DetectorOptions,
+): string => {
+  const device = numbersOf(district).intersections.get(intersection.id)?.device;
+  const detectors = listDetectors(district, intersection, options);
+  return formatCsv(
+    detectors.map(({ phase, purpose, channel }) => [device, phase, purpose, channel]),
+  );
 };

@@ -5,6 +5,7 @@ import { messages as cluster, type MessageOf } from '../../cluster/messages.ts';
 import { Type } from '../../schema.ts';
 import { entrySchema } from '../log/log-commands.ts';
 import { command } from './event-fields.ts';
+import { eventLogMessages } from './event-log-messages.ts';
 import { mergeMessages } from './merge-messages.ts';
 import { signalMessages } from './signal-messages.ts';
 import { startupMessages } from './startup-messages.ts';
@@ -35,6 +36,7 @@ export const messages = {
   },
   ...mergeMessages,
   ...statusMessages,
+  ...eventLogMessages,
   ...startupMessages,
   ...signalMessages,
 };

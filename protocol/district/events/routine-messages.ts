@@ -22,4 +22,6 @@ export const ROUTINE_MESSAGES: readonly string[] = [
   'phases.tell',
   'node.alarms',
   'node.forecast',
+  'node.fetchLog',
+  'node.logPart',
 ] satisfies MessageType[];

@@ -118,6 +118,7 @@ export const statusMessages = {
         Type.Array(sensorName, { maxItems: REPORTED_SENSORS_MAX }),
         'Names of the sensors that have sent readings. The names are included only in response to a status request (`phases.ask`).',
       ),
+      servesEventLog: optional(Type.Boolean(), 'True if the node responds to `node.fetchLog`.'),
       description: optional(
         descriptionStatusSchema,
         'Which description of its intersection the node runs. Included only in response to a status request (`phases.ask`).',

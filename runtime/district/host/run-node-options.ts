@@ -60,6 +60,8 @@ export interface RunNodeOptions extends KeyOptions, ConnectionOptions {
   readonly signalControl?: NodeOptions['signalControl'];
   /** Features that the node's cabinet lacks. The district refuses commands that need them. */
   readonly lacks?: NodeOptions['lacks'];
+  /** Reads the cabinet's event log for observers. Without it, the node serves no event log. */
+  readonly readEventLog?: NodeOptions['readEventLog'];
   /** Called with each journal line. */
   readonly journal?: (line: JournalLine) => void;
   /** If true, the journal includes message payloads. */

@@ -79,6 +79,7 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
         store: toDistrictStore(shared.store),
         signalControl: options.signalControl,
         lacks: options.lacks ?? [],
+        readEventLog: options.readEventLog,
         waitForDistrict: options.waitForDistrict === true,
         mayHaveRealLamps: true,
       }),

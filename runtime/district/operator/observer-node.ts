@@ -84,6 +84,7 @@ export const createObserverNode = (options: ObserverNodeOptions): GreenwaveNode 
     survey: (forMs, options) => node.survey(forMs, options),
     acknowledge: (about, by, alarm) => node.acknowledge(about, by, alarm),
     askForKeyReports: () => node.askForKeyReports(),
+    askForEventLog: (to, ask) => node.askForEventLog(to, ask),
     send: (message, to) => node.send(message, to),
     stepDown: () => node.stepDown(),
     forecast: () => node.forecast(),

@@ -140,6 +140,8 @@ test('only messages that do not require a shared cluster are accepted from other
       'node.alarms',
       'node.forecast',
       'node.acknowledge',
+      'node.fetchLog',
+      'node.logPart',
       'startup.ask',
       'startup.answer',
       'membership.goodbye',

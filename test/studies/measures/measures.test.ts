@@ -158,7 +158,7 @@ describe('phase_wait', () => {
       8:01:00 43 4
       8:02:40 1 4`;
     // The phase waits 20 s for its first green and 100 s for its second. The cycle length is 60 s.
-    const row = { TimeStamp, Phase: 4, AvgPhaseWait: 60 };
+    const row = { TimeStamp, Phase: 4, AvgPhaseWait: 60, MaxPhaseWait: 100 };
     expect(rowsOf(phaseWait, log)).toEqual([{ ...row, TotalSkips: 1 }]);
     // In free operation, the measure assumes a cycle length of 140 s.
     const free = log.replace('132 60', '132 0');

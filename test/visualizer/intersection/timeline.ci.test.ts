@@ -235,8 +235,12 @@ test('an event log has one reason for each of its termination events, and its de
   const fromMs = new Date('2026-05-12T08:15:00').getTime();
   const range = { fromMs, toMs: fromMs + 600_000 };
   const cabinet = opening.streets.intersections[0] as Intersection;
-  const timeline = createTimelineReader(new History(opening), cabinet, source.activityOf)(range);
-  const logged = source.logged?.get('12')?.get('4')?.ends ?? [];
+  const timeline = createTimelineReader(
+    new History(opening),
+    cabinet,
+    source.logged?.get('12')?.readActivity,
+  )(range);
+  const logged = source.logged?.get('12')?.phases.get('4')?.ends ?? [];
   const expected = logged.filter(({ atMs }) => atMs > fromMs && atMs <= range.toMs);
   const greens = timeline.greens.filter((green) => green.group === '4');
   expect(expected.length).toBeGreaterThan(3);
@@ -244,7 +248,7 @@ test('an event log has one reason for each of its termination events, and its de
   const [arrivalMs = 0] =
     source.logged
       ?.get('12')
-      ?.get('2')
+      ?.phases.get('2')
       ?.arrivals.filter((t) => t > fromMs) ?? [];
   const { detections = [] } = timeline.groups.find((one) => one.id === '2') ?? {};
   expect(detections.find(({ toMs }) => toMs > arrivalMs)?.value).toBe(true);

@@ -85,11 +85,18 @@ const importDetected = async (detected: readonly DetectedFile[]): Promise<Import
     : select('sumo').includes(main)
       ? await importSumoFile(main)
       : await importSynchroFiles(main, others);
+  const logs = select('eventLogs').map(({ name }) => name);
+  // A file with a description is only tried as an event log.
+  const hasLog = detected.some(({ format }) => format.kind === 'eventLogs' && !format.description);
   const ignored = select('unsupported', 'eventLogs', 'journal').map(({ name }) => ({
     place: name,
     message: `is ignored; the signals come from ${main.name}, and the traffic is generated`,
   }));
-  return validate(main.name, { ...draft, importWarnings: [...ignored, ...draft.importWarnings] });
+  const importWarnings = [...ignored, ...draft.importWarnings];
+  const outcome = validate(main.name, { ...draft, importWarnings });
+  return hasLog && outcome.kind === 'district'
+    ? { kind: 'districtLogs', content: outcome.content, logs }
+    : outcome;
 };
 
 const reject = (messages: readonly string[]): RejectedFiles => ({

@@ -32,4 +32,6 @@ export type ImportOutcome =
   | OpenedDistrict
   | RejectedFiles
   /** `otherwise` says what the files are, if they turn out not to be event logs. */
-  | { readonly kind: 'journal' | 'eventLogs'; readonly otherwise?: RejectedFiles };
+  | { readonly kind: 'journal' | 'eventLogs'; readonly otherwise?: RejectedFiles }
+  /** The files with these names are event logs of the district's intersections. */
+  | { readonly kind: 'districtLogs'; readonly content: object; readonly logs: readonly string[] };

@@ -27,6 +27,10 @@ export const openFiles = async (
     if (outcome.kind === 'district') {
       return { kind: 'opened', source: createSimulation(outcome), district: outcome };
     }
+    if (outcome.kind === 'districtLogs') {
+      const logs = files.filter(({ name }) => outcome.logs.includes(name));
+      return { kind: 'opened', source: await openEventLogs(logs, outcome.content) };
+    }
     otherwise = outcome.otherwise;
     const file = files.find(({ size }) => size > 0);
     const isJournal = outcome.kind === 'journal' && file !== undefined;
@@ -59,8 +63,8 @@ export const createSimulation = ({ fileName, content }: OpenedDistrict): Source 
 };
 
 /** Loads the readers of event logs on demand, because most visits need none. */
-const openEventLogs = async (files: readonly File[]): Promise<Source> =>
-  (await import('../event-log-source.ts')).openEventLogs(files);
+const openEventLogs = async (files: readonly File[], districtFile?: object): Promise<Source> =>
+  (await import('../event-log-source.ts')).openEventLogs(files, districtFile);
 
 const openJournal = async (file: File): Promise<Source> =>
   new FileSource(file.name, parseJournal(decodeJournal(await readFileBytes(file)), file.name));

@@ -8,34 +8,40 @@ import { isFlashing, type Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { isCycling } from '../../../protocol/district/journal/activity-lines.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
+import { LogNotes, selectOutages } from '../../elements/log-notes.tsx';
+import { useSignalLogs } from '../../elements/use-signal-logs.ts';
 import {
   type DistrictView,
   describeControl,
   formatIntersection,
 } from '../../model/district-view.ts';
 import { resolveLamps } from '../../model/inferred-lamps.ts';
+import { defineOptionChoice } from '../../sources/page-address.ts';
 import type { PaneProps, PlaybackFrame } from '../../view-model/view-model.ts';
 import { IntersectionDrawing } from '../map/intersection-drawing.tsx';
 import { explainGreen, explainPresentGreen } from './explanations.ts';
 import { GreenList } from './green-list.tsx';
 import { GroupTable } from './group-table.tsx';
 import { IntergreenMatrix } from './intergreen-matrix.tsx';
+import { formatClock } from './labels.ts';
+import { LoggedFaults } from './logged-faults.tsx';
 import { explainLayout, listMissingData } from './missing-data.ts';
 import { listAlarms, Notices } from './notices.tsx';
 import type { Green } from './terminations.ts';
 import { createTimelineReader } from './timeline.ts';
 import { TimingDiagram, TimingLegend } from './timing-diagram.tsx';
 import { useForecasts } from './use-forecasts.ts';
+import { useWaits, WaitList } from './wait-list.tsx';
 import './intersection.css';
 
 const SPANS_MIN = [1, 3, 5, 15];
 /** On a phone, the greens of three minutes would be too narrow for their labels. */
-const chooseSpanMin = (): number => (innerWidth < 600 ? 1 : 3);
+const spanChoice = defineOptionChoice('span', SPANS_MIN, innerWidth < 600 ? 1 : 3);
 const FORECAST_MS_MAX = 90_000;
 
 export const IntersectionPane = ({ model }: PaneProps) => {
   const frame = model.throttledFrame.value;
-  const [spanMin, setSpanMin] = useState(chooseSpanMin);
+  const spanMin = spanChoice.value;
   const { intersections = [] } = frame?.district.streets ?? {};
   const wanted = model.selection.value.intersection;
   const found = intersections.find(({ id }) => id === wanted);
@@ -50,7 +56,12 @@ export const IntersectionPane = ({ model }: PaneProps) => {
         <ControlSummary district={frame.district} intersection={intersection} />
         <label>
           Show{' '}
-          <select value={spanMin} onChange={(event) => setSpanMin(+event.currentTarget.value)}>
+          <select
+            value={spanMin}
+            onChange={(event) => {
+              spanChoice.value = +event.currentTarget.value;
+            }}
+          >
             {SPANS_MIN.map((minutes) => (
               <option key={minutes} value={minutes}>
                 {minutes} min
@@ -149,9 +160,12 @@ const Details = ({ model, frame, intersection, pastMs }: DetailsProps) => {
   const [highlight, setHighlight] = useState<string>();
   const onSelectGroup = (group: string) =>
     setHighlight((old) => (old === group ? undefined : group));
+  const logs = useSignalLogs(model, frame, { intersections: [intersection] });
+  const log = logs.logged?.get(intersection.id);
+  const isLog = logs.logged !== undefined;
   const readTimeline = useMemo(
-    () => createTimelineReader(history, intersection, model.source.activityOf),
-    [history, intersection, model],
+    () => createTimelineReader(history, intersection, log?.readActivity),
+    [history, intersection, log],
   );
   const matrix = useMemo(
     () => (
@@ -163,7 +177,9 @@ const Details = ({ model, frame, intersection, pastMs }: DetailsProps) => {
     ),
     [intersection, highlight],
   );
-  const timeline = readTimeline({ fromMs: nowMs - pastMs, toMs: nowMs });
+  const range = { fromMs: nowMs - pastMs, toMs: nowMs };
+  const timeline = readTimeline(range);
+  const { waits, waitRange } = useWaits({ log, readTimeline, timeline, range, history });
   const [selection, setSelection] = useState<Green>();
   // The timeline is rebuilt for each frame, so the selected green is found again.
   const selected = timeline.greens.find(
@@ -178,7 +194,10 @@ const Details = ({ model, frame, intersection, pastMs }: DetailsProps) => {
   const failed = alarms.flatMap(({ first: { alarm, about = '' } }) =>
     alarm === 'sensorFailed' ? about : [],
   );
-  const notes = listMissingData({ district, intersection, state: timeline.state, hasForecast });
+  const notes =
+    isLog && !log
+      ? []
+      : listMissingData({ district, intersection, state: timeline.state, hasForecast, isLog });
   const crossings = intersection.groups.flatMap(({ id, kind }) =>
     kind === 'pedestrian' ? id : [],
   );
@@ -196,12 +215,19 @@ const Details = ({ model, frame, intersection, pastMs }: DetailsProps) => {
         </div>
         {layoutNote && <p class="faint">{layoutNote}</p>}
         <h2>Overrides and alarms</h2>
-        <Notices district={district} intersection={intersection} alarms={alarms} />
+        {isLog ? (
+          <p class="faint">Overrides and alarms are not read from event logs.</p>
+        ) : (
+          <Notices district={district} intersection={intersection} alarms={alarms} />
+        )}
+        {log && <LoggedFaults log={log} range={waitRange} />}
       </section>
       <section class="timing-card" aria-label="Signal timing">
         <h2>Signal timing</h2>
         {presentGreen && <p class="present-green">{presentGreen}</p>}
+        <LogNotes logs={logs} ids={[intersection.id]} range={waitRange} />
         <TimingDiagram
+          outages={selectOutages(logs, intersection.id, range)}
           timeline={timeline}
           forecasts={forecasts}
           nowMs={nowMs}
@@ -227,6 +253,14 @@ const Details = ({ model, frame, intersection, pastMs }: DetailsProps) => {
           onSelectGroup={onSelectGroup}
         />
       </section>
+      {(timeline.state.calls || waits.length > 0) && (
+        <section aria-label="Longest waits">
+          <h2>
+            Longest waits from {formatClock(waitRange.fromMs)} to {formatClock(waitRange.toMs)}
+          </h2>
+          <WaitList waits={waits} onSeek={(atMs) => model.pause(atMs)} />
+        </section>
+      )}
       <section aria-label="Why each green ended">
         <h2>Why each green ended</h2>
         <GreenList

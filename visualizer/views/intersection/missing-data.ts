@@ -10,10 +10,13 @@ interface Subject {
   readonly intersection: Intersection;
   readonly state: SignalState;
   readonly hasForecast: boolean;
+  /** True if the data comes from an event log. */
+  readonly isLog?: boolean;
 }
 
 export const listMissingData = (subject: Subject): string[] => {
   const { district, intersection, state, hasForecast } = subject;
+  if (subject.isLog) return explainLog(subject);
   const ids = nodesOf(intersection);
   const stopped = ids.filter((id) => district.nodes.get(id)?.standing === 'down');
   const hasLamps = Object.keys(state.lamps).length > 0;
@@ -30,7 +33,7 @@ export const listMissingData = (subject: Subject): string[] => {
   const forecastNotes = hasForecast ? [] : [explainForecast(subject)];
   if (state.isInferred) {
     const note =
-      'The nodes report only which signal groups are green. Amber, detectors, calls and the reasons why greens end are unknown, and a flash is drawn from the time of its override.';
+      'The nodes report only which signal groups are green. Amber, detectors, calls and the reasons why greens end are unknown, and a flash is drawn from the time of its override. “Show past” has more, from the cabinet’s event log.';
     return [note, ...forecastNotes];
   }
   return [...lampNotes, ...explainDetection(subject), ...forecastNotes];
@@ -48,19 +51,15 @@ export const explainLayout = (
     : undefined;
 };
 
-const isEventLog = ({ stages }: Intersection): boolean => stages.length === 0;
+const explainLog = ({ state: { detectors, calls } }: Subject): string[] => {
+  const isUnassigned = detectors?.every(({ groups }) => groups.length === 0);
+  const detectorNote = detectors?.length
+    ? isUnassigned && 'The phases of the detectors are unknown without lanes or a detector table.'
+    : 'No detector events are available.';
+  return [detectorNote, !calls && 'No call events are available.'].flatMap((note) => note || []);
+};
 
-const explainDetection = ({ intersection, state: { detectors, calls } }: Subject): string[] => {
-  if (isEventLog(intersection)) {
-    const isUnassigned = detectors?.every(({ groups }) => groups.length === 0);
-    const detectorNote = detectors?.length
-      ? isUnassigned && 'Open the log together with its detector table to see detectors by phase.'
-      : 'No detector events are available.';
-    const callNote = !calls && 'No call events are available.';
-    const hasCrossings = intersection.groups.some(({ kind }) => kind === 'pedestrian');
-    const crossingNote = hasCrossings && 'Pedestrian clearance is drawn as red.';
-    return [detectorNote, callNote, crossingNote].flatMap((note) => note || []);
-  }
+const explainDetection = ({ state: { detectors } }: Subject): string[] => {
   if (!detectors) {
     return ['This source has reported no detectors or calls.'];
   }

@@ -28,9 +28,6 @@ interface Props {
 }
 
 export const Notices = ({ district, intersection, alarms }: Props) => {
-  if (intersection.stages.length === 0) {
-    return <p class="faint">Overrides and alarms are not read from event logs.</p>;
-  }
   const orders = listActiveOrders(district).filter((one) => one.intersection === intersection.id);
   const hasLog = [...district.nodes.values()].some(({ commit }) => commit > 0);
   return (

@@ -39,7 +39,7 @@ export interface Timeline {
 }
 
 /** Returns lines that a source keeps outside the journal, such as an event log's detector events. */
-type ExtraLines = (intersection: string, range: TimeRange) => readonly JournalLine[];
+type ExtraLines = (range: TimeRange) => readonly JournalLine[];
 
 export const createTimelineReader = (
   history: History,
@@ -50,7 +50,7 @@ export const createTimelineReader = (
   return (range) => {
     const { toMs } = range;
     const fromMs = Math.min(toMs, Math.max(range.fromMs - LOOK_BACK_MS, history.firstMs));
-    const extra = readExtraLines?.(intersection.id, { fromMs, toMs }) ?? [];
+    const extra = readExtraLines?.({ fromMs, toMs }) ?? [];
     const lines: TimedLine[] = [
       ...extra.map((line) => ({ atMs: line.t, line })),
       ...findLines(fromMs, toMs),

@@ -10,7 +10,9 @@ import type {
   ExpectedChange,
   GroupForecast,
 } from '../../../protocol/district/status/signal-forecast.ts';
+import { OutageBands } from '../../elements/log-notes.tsx';
 import { useSize } from '../../elements/use-size.ts';
+import type { Outage } from '../../model/event-log/log-outages.ts';
 import { formatClock, formatGreen, formatLamp } from './labels.ts';
 import { type Green, TERMINATIONS } from './terminations.ts';
 import type { GroupTimeline, Interval, Timeline } from './timeline.ts';
@@ -32,6 +34,7 @@ type Scale = (ms: number) => number;
 
 interface Props {
   readonly timeline: Timeline;
+  readonly outages: readonly Outage[];
   readonly forecasts: ReadonlyMap<string, GroupForecast>;
   readonly nowMs: number;
   readonly pastMs: number;
@@ -69,6 +72,7 @@ export const TimingDiagram = (props: Props) => {
           width={Math.max(0, right - x(0))}
           height={bottom - TOP_PX}
         />
+        <OutageBands outages={props.outages} x={(t) => x(t - nowMs)} top={TOP_PX} bottom={bottom} />
         {seconds.ticks(Math.max(2, (right - left) / 70)).map((tick) => (
           <g key={tick} transform={`translate(${seconds(tick)})`}>
             <line class="grid" y1={TOP_PX} y2={bottom + 4} />

@@ -6,7 +6,9 @@ import { scaleLinear } from 'd3-scale';
 import { useRef } from 'preact/hooks';
 import { quantile } from '../../../protocol/quantile.ts';
 import type { TimeRange } from '../../../simulation/traffic/lamp-strip.ts';
+import { OutageBands } from '../../elements/log-notes.tsx';
 import { useSize } from '../../elements/use-size.ts';
+import type { Outage } from '../../model/event-log/log-outages.ts';
 import { type ApproachMeasures, computeMean } from '../../model/measures/approach-measures.ts';
 import type { Approach } from '../../model/measures/approaches.ts';
 import type { ViewModel } from '../../view-model/view-model.ts';
@@ -31,9 +33,10 @@ interface Props {
   readonly approach: Approach;
   readonly measures: ApproachMeasures;
   readonly span: TimeRange;
+  readonly outages: readonly Outage[];
 }
 
-export const ApproachCard = ({ model, approach, measures, span }: Props) => {
+export const ApproachCard = ({ model, approach, measures, span, outages }: Props) => {
   const containerRef = useRef<HTMLDivElement>(null);
   const { width } = useSize(containerRef);
   const hasTraffic = approach.lanes.length > 0;
@@ -63,6 +66,7 @@ export const ApproachCard = ({ model, approach, measures, span }: Props) => {
             aria-label={`Coordination diagram of the approach ${approach.name}`}
           >
             <TimeAxis x={x} charts={charts} width={width} />
+            <OutageBands outages={outages} x={x} top={FRAME.top} bottom={height - TIME_AXIS_PX} />
             <Cycles measures={measures} x={x} />
             <Greens measures={measures} x={x} top={greensTop} />
             {hasTraffic && <Delays measures={measures} x={x} top={delayTop} />}

@@ -8,6 +8,7 @@ import {
   findGreenPeriods,
   type TimeRange,
 } from '../../../simulation/traffic/lamp-strip.ts';
+import type { ConvertedLogs } from '../../model/event-log/logged-journal.ts';
 import type { History } from '../../model/history.ts';
 import {
   type ApproachMeasures,
@@ -17,7 +18,6 @@ import {
 import type { Approach } from '../../model/measures/approaches.ts';
 import { findEndReason, listGreenEnds } from '../../model/measures/green-ends.ts';
 import { PassageReader } from '../../model/measures/passages.ts';
-import type { LoggedPhases } from '../../sources/source.ts';
 import { LampRecording } from '../time-space/lamp-recording.ts';
 
 /** Refresh interval of the charts, which matches the interval of traffic reports. */
@@ -41,7 +41,7 @@ interface MeasuresQuery {
   readonly intersection: Intersection;
   readonly approaches: readonly Approach[];
   readonly span: TimeRange;
-  readonly logged?: LoggedPhases | undefined;
+  readonly logged?: ConvertedLogs | undefined;
 }
 
 export class MeasuresReader {
@@ -54,8 +54,14 @@ export class MeasuresReader {
     const changes = new LampRecording().read(history, span).get(intersection.id) ?? [];
     const passages = this.#passages.read(history, approaches, span);
     const reportedEnds = listGreenEnds(history.between(span.fromMs, span.toMs), intersection);
+    const groups = intersection.groups.map(({ id }) => id);
+    const outages = findGaps(buildShownStrip(changes, groups, span), span);
+    // The lamp of a turn is also unknown while it may be permissive, which interrupts no cycle.
+    const isOutage = (gap: TimeRange) =>
+      gap.fromMs === span.fromMs ||
+      outages.some(({ fromMs }) => fromMs >= gap.fromMs && fromMs < gap.toMs);
     return approaches.map((approach, k) => {
-      const log = logged?.get(intersection.id)?.get(approach.groups[0] ?? '');
+      const log = logged?.get(intersection.id)?.phases.get(approach.groups[0] ?? '');
       const endReasonAt = (ms: number) =>
         log
           ? findEndReason(log.ends, ms - REASON_TOLERANCE_MS)
@@ -69,7 +75,12 @@ export class MeasuresReader {
         .filter((ms) => ms >= span.fromMs && ms <= span.toMs)
         .map((arrivalMs) => ({ arrivalMs, leftMs: undefined }));
       const all = [...(passages[k] ?? []), ...loggedArrivals];
-      const measures = computeApproachMeasures(greens, all, span, findGaps(strip, span));
+      const measures = computeApproachMeasures(
+        greens,
+        all,
+        span,
+        findGaps(strip, span).filter(isOutage),
+      );
       return { approach, measures };
     });
   }

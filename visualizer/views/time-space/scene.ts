@@ -97,9 +97,9 @@ export interface TimeSpaceScene {
 export const findSchedule = (district: DistrictView): Schedule | undefined => {
   const { plan } = district;
   const nodes = [leaderOf(district), ...district.nodes.values()];
-  const aheadMs = nodes
-    .map((node) => node?.planAheadMs ?? node?.groupAheadMs)
-    .find((ms) => ms !== undefined);
+  const aheadMs =
+    nodes.map((node) => node?.planAheadMs ?? node?.groupAheadMs).find((ms) => ms !== undefined) ??
+    district.observedPlanAheadMs;
   return plan && aheadMs !== undefined ? { ...plan, aheadMs } : undefined;
 };
 

@@ -7,6 +7,8 @@ import { hasCycle } from '../../../protocol/district/plan.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import { type Corridor, layOutCorridors } from '../../../simulation/time-space/corridor.ts';
 import { CountSelector } from '../../elements/count-selector.tsx';
+import { LogNotes } from '../../elements/log-notes.tsx';
+import { useSignalLogs } from '../../elements/use-signal-logs.ts';
 import { useSize } from '../../elements/use-size.ts';
 import type { DistrictView, Streets } from '../../model/district-view.ts';
 import { findMainStreet } from '../../model/time-space/street-names.ts';
@@ -22,12 +24,15 @@ import {
   findSchedule,
 } from './scene.ts';
 import { abbreviate, computeLabelColumn } from './stop-labels.tsx';
+import { useLoggedPlan } from './use-logged-plan.ts';
 import './time-space.css';
 import { TrajectoryReader } from '../../model/time-space/trajectories.ts';
 import { BandSummary, StopText, StripLegend } from './text-summary.tsx';
 
 /** Keeps the name of a corridor within the width of a phone. */
 const ID_LENGTH_MAX = 10;
+/** Covers three long cycles and the travel time along a corridor. */
+const LOG_SPAN_MS = 15 * 60_000;
 const CYCLES = [2, 3] as const;
 
 const corridorChoice = defineTextChoice('corridor');
@@ -130,7 +135,11 @@ const Drawings = ({ model, corridor, playback, cycles }: DrawingsProps) => {
   const trajectories = useRef(new TrajectoryReader());
   const containerRef = useRef<HTMLDivElement>(null);
   const size = useSize(containerRef);
-  const { district, history, t: nowMs } = playback;
+  const intersections = corridor.stops.map((stop) => stop.intersection);
+  const logs = useSignalLogs(model, playback, { intersections, spanMs: LOG_SPAN_MS });
+  const { history } = logs;
+  const { t: nowMs } = playback;
+  const { district, planNote } = useLoggedPlan(model, playback, logs);
   const span = computeDisplaySpan(nowMs, cycles, findSchedule(district)?.plan, history.firstMs);
   const recordingSpan = { fromMs: computeRecordingStartMs(span, corridor), toMs: nowMs };
   const changes = recording.current.read(history, recordingSpan);
@@ -163,7 +172,11 @@ const Drawings = ({ model, corridor, playback, cycles }: DrawingsProps) => {
           Adaptive signals ({adaptiveCount} of {corridor.stops.length}) need not follow the plan.
         </p>
       )}
-      {hasNoLampData && <p class="warn">This part of the journal contains no lamp data.</p>}
+      <LogNotes logs={logs} ids={intersections.map(({ id }) => id)} range={span} />
+      {planNote && <p class="warn">{planNote}</p>}
+      {hasNoLampData && logs.statuses.size === 0 && (
+        <p class="warn">This part of the journal contains no lamp data.</p>
+      )}
       {!scene.schedule && district.plan && (
         <p class="warn">
           The plan cannot be drawn, because this journal does not record the time in which its
