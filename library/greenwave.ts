@@ -114,7 +114,6 @@ export { demandMachine } from '../machines/signals/shared-intersection/demand.ts
 export { holderMachine } from '../machines/signals/shared-intersection/holder.ts';
 export { scheduleMachine } from '../machines/signals/shared-intersection/schedule.ts';
 export { witnessMachine } from '../machines/signals/shared-intersection/witness.ts';
-export { modeMachine } from '../machines/signals/signal-control/mode.ts';
 export { phasesMachine } from '../machines/signals/signal-control/phases.ts';
 export { arrivalsMachine } from '../machines/signals/vehicle-detection/arrivals.ts';
 export type {

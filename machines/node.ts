@@ -1,7 +1,7 @@
 /**
  * A district's node runs the cluster's machines (`member.ts`), those of the district and those of the
  * signals. This is the only list of its child machines, which communicate solely through events. The
- * exceptions are explained in `signal-control/mode.ts` and `membership/peer.ts`.
+ * exception is explained in `membership/peer.ts`.
  */
 
 import type { AnyStateMachine, InputFrom, SnapshotFrom } from 'xstate';
@@ -47,7 +47,6 @@ import { demandMachine } from './signals/shared-intersection/demand.ts';
 import { holderMachine } from './signals/shared-intersection/holder.ts';
 import { scheduleMachine } from './signals/shared-intersection/schedule.ts';
 import { witnessMachine } from './signals/shared-intersection/witness.ts';
-import { modeMachine } from './signals/signal-control/mode.ts';
 import { phasesMachine } from './signals/signal-control/phases.ts';
 import { arrivalsMachine } from './signals/vehicle-detection/arrivals.ts';
 import {
@@ -198,7 +197,6 @@ const nodeChildren = {
     plan: recoverStoredPlan(node.stored.log, node.intersection),
     storedEnd: findStoredEnd(node.stored.log),
   })),
-  mode: child(modeMachine, () => undefined),
   phases: child(phasesMachine, (node) => ({
     ...baseInput(node),
     ...intersectionInput(node),
@@ -275,4 +273,5 @@ export const statusReaders: StatusReaders = {
     const startup = stateOf('startup');
     return startup?.context.intersection ? reportStatus(startup) : undefined;
   },
+  cycle: (stateOf) => stateOf('phases')?.context.mode.cycle,
 };

@@ -229,10 +229,9 @@ describe('the layers', () => {
       ({ from, to, isType }) =>
         files.has(to) && !isType && from.startsWith('machines/') && !composers.includes(from),
     );
-    // The headers of peer.ts and mode.ts give the reasons for these exceptions.
+    // The header of peer.ts gives the reason for this exception.
     expect(forbidden.map(({ from, to }) => `${from} imports ${to}`)).toEqual([
       'machines/cluster/membership/detector-setup.ts imports machines/cluster/membership/peer.ts',
-      'machines/signals/signal-control/phases-mode.ts imports machines/signals/signal-control/mode.ts',
     ]);
   });
 });
@@ -412,6 +411,7 @@ describe('every event', () => {
       'sensors',
       'search',
       'verifier',
+      'mode',
       'node',
     ];
     for (const type of known) {

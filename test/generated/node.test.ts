@@ -90,12 +90,11 @@ given('a node', `
     spawns 28.node.running from holder with 1397 characters, digest 7d6bea97ae9f1382
     spawns 29.node.running from arrivals with 446 characters, digest ee0ee1313a703759
     spawns 30.node.running from fallback with 513 characters, digest d6546c46b65c45c8
-    spawns 31.node.running from mode
-    spawns 32.node.running from phases with 962 characters, digest 2ba1234f16fdf353
-    spawns 33.node.running from witness with 435 characters, digest c188ef3cac11668c
-    spawns 34.node.running from keys with {id: b, district: d, isObserver: false}
-    spawns 35.node.running from sensors with 1678 characters, digest 66500dfe994f7c79
-    spawns 36.node.running from wire with 1678 characters, digest 66500dfe994f7c79
+    spawns 31.node.running from phases with 962 characters, digest 2ba1234f16fdf353
+    spawns 32.node.running from witness with 435 characters, digest c188ef3cac11668c
+    spawns 33.node.running from keys with {id: b, district: d, isObserver: false}
+    spawns 34.node.running from sensors with 1678 characters, digest 66500dfe994f7c79
+    spawns 35.node.running from wire with 1678 characters, digest 66500dfe994f7c79
   node.failed → failSafe
     stops 0.node.running
     stops 1.node.running
@@ -133,7 +132,6 @@ given('a node', `
     stops 33.node.running
     stops 34.node.running
     stops 35.node.running
-    stops 36.node.running
     says node.failed {reason: a reason}
   node.stop → stopped
     stops 0.node.running
@@ -172,7 +170,6 @@ given('a node', `
     stops 33.node.running
     stops 34.node.running
     stops 35.node.running
-    stops 36.node.running
     is done
   xstate.error.actor.wire → failSafe
     stops 0.node.running
@@ -211,7 +208,6 @@ given('a node', `
     stops 33.node.running
     stops 34.node.running
     stops 35.node.running
-    stops 36.node.running
     says node.failed {reason: a reason}
 `);
 

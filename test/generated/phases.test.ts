@@ -117,7 +117,9 @@ const usual = {
     },
     changes: ['timing.retryMs'],
   },
-  'lamps.input': { type: 'lamps.input', input: 'preempt', group: 'q', active: true },
+  'lamps.input': {
+    type: 'lamps.input', input: 'preempt', group: 'q', active: true, isInternal: true,
+  },
   'lamps.lost': { type: 'lamps.lost', reason: 'a reason' },
   'lamps.ready': { type: 'lamps.ready', canOverride: true },
   'lamps.refused': { type: 'lamps.refused', reason: 'a reason' },
@@ -183,6 +185,7 @@ const usual = {
           splits: [{ stage: 'x', splitS: 1 }],
         },
       ],
+      adjusted: ['x'],
     },
   },
 };
@@ -204,8 +207,15 @@ const events = {
   'clock.due, atMs 1': { ...usual['clock.due'], atMs: 1 },
   'lamps.input, active false': { ...usual['lamps.input'], active: false },
   'lamps.input, group p': { ...usual['lamps.input'], group: 'p' },
-  'lamps.input, group p, input call': { ...usual['lamps.input'], input: 'call', group: 'p' },
+  'lamps.input, group p, input call, no isInternal': {
+    type: 'lamps.input', input: 'call', group: 'p', active: true,
+  },
+  'lamps.input, group p, no isInternal': {
+    type: 'lamps.input', input: 'preempt', group: 'p', active: true,
+  },
+  'lamps.input, group z': { ...usual['lamps.input'], group: 'z' },
   'lamps.input, input call': { ...usual['lamps.input'], input: 'call' },
+  'lamps.input, isInternal false': { ...usual['lamps.input'], isInternal: false },
   'lamps.ready, canOverride false': { ...usual['lamps.ready'], canOverride: false },
   'lamps.ready, no canOverride': { type: 'lamps.ready' },
   'lamps.scheduleReported, schedule 600 red -20000 green -10000 amber -7000': {
@@ -315,7 +325,17 @@ const events = {
   'timebase.changed, source carried': { ...usual['timebase.changed'], source: 'carried' },
   'timekeeper.synced, isOwn false': { ...usual['timekeeper.synced'], isOwn: false },
   'timetable.selected, plan x': {
-    ...usual['timetable.selected'], plan: { id: 'x', cycleS: 6, intersections: [] },
+    ...usual['timetable.selected'],
+    plan: {
+      id: 'x', cycleS: 6,
+      intersections: [
+        {
+          id: 'x', cycleS: 6, free: true, coordinated: ['x'], fixedForceOffs: ['x'], offsetS: 1,
+          splits: [{ stage: 'x', splitS: 1 }],
+        },
+      ],
+      adjusted: [],
+    },
   },
 };
 
@@ -327,64 +347,29 @@ const given = (moves: string, table: string) =>
 
 given('a node', `
   starts in dark
-    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
     plan = null; offsetMs = null; current = null; next = null; shown = null; calls = []; preemption
       = null; priority = null; walks = []; walkCallsMs = {}; connectedMs = 0; startedMs = 0;
       expected = null; forecasts = {forecasts: [], mispredictions: 0, fallbackUntilMs: null};
       hasLostSensors = false; lampControl = waiting; mode = {report: {mode: free, reason:
-      awaitingLamps}}; conditions = {control: adaptive, lampControl: waiting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}; subscribers = []; orders = []
+      awaitingLamps}}; subscribers = []; orders = []
   contract.changed → stays; timing.retryMs = 500
   timetable.selected → stays
-    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
     plan = {id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated: [x],
-      fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}]}; conditions.hasPlan =
-      true; conditions.runsFree = true
-  timetable.selected, plan x → stays; plan = {id: x, cycleS: 6, intersections: []}
-  timebase.changed → stays
-    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
+      fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}], adjusted: [x]}
+  timebase.changed → stays; offsetMs = 0; midnightMs = 0; hasTimeBase = true
   timebase.changed, no offsetMs → stays; midnightMs = 0; hasTimeBase = true
-  timebase.changed, no midnightMs → stays
-    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true; hasTimeBase = true
-  timekeeper.synced → stays
-    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true
-  arrivals.lost → stays
-    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: lost, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    hasLostSensors = true; conditions.detection = lost
+  timebase.changed, no midnightMs → stays; offsetMs = 0; hasTimeBase = true
+  timekeeper.synced → stays; offsetMs = 0
+  arrivals.lost → stays; hasLostSensors = true
   lamps.input → stays
     says clock.wake {id: phases:call, atMs: 0}
     calls = [{id: local:q, kind: local, group: q, rank: 10, fromMs: 0, untilMs: null,
       adjustedGreenStartMs: null}]
-  lamps.input, active false → stays
   lamps.input, input call → stays; walks = [q]; walkCallsMs.q = 0
+  lamps.input, group z → stays
   lamps.lost → stays
-    says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
-    lampControl = lost; mode.report.reason = lampDriverLost; conditions.lampControl = lost
+    says mode.changed {mode: free, reason: lampDriverLost}
+    lampControl = lost; mode.report.reason = lampDriverLost
   lamps.refused → stays
   clock.due → stays
   clock.due, atMs 1 → stays
@@ -394,42 +379,25 @@ given('a node', `
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 5000}]
   node.stopping → stopped
     says lamps.leave
-    says phases.assessed {control: adaptive, lampControl: released, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    lampControl = released; mode.report.reason = stopping; conditions.lampControl = released
+    says mode.changed {mode: free, reason: stopping}
+    lampControl = released; mode.report.reason = stopping
   lamps.ready → startUp.waiting
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: free, reason: startUp}
     says clock.wake {id: phases:start, atMs: 600}
-    lampControl = starting; mode.report.reason = startUp; conditions.lampControl = starting
+    lampControl = starting; mode.report.reason = startUp
   lamps.ready, canOverride false → startUp.waiting
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: free, reason: startUp}
     says clock.wake {id: phases:start, atMs: 600}
-    lampControl = starting; mode.report.reason = startUp; conditions.lampControl = starting
+    lampControl = starting; mode.report.reason = startUp
   lamps.shown → stays; shown = {p: red, q: red}
   replica.committed → stays
-    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: fixed, reason: awaitingLamps}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = fixed;
-      conditions.hasPlan = true
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = fixed
   replica.restored → stays
-    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: fixed, reason: awaitingLamps}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = fixed;
-      conditions.hasPlan = true
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = fixed
   replica.committed, command preempt.call fire, index 5 → stays
     says clock.wake {id: phases:call, atMs: 0}
     calls = [{id: fire, kind: district, group: p, rank: 20, fromMs: 0, untilMs: 30000,
@@ -440,29 +408,16 @@ given('a node', `
       adjustedGreenStartMs: null}]
   replica.committed, command preempt.clear fire, index 7 → stays
   arrivals.expected → stays
-    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: adaptive, reason: awaitingLamps}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 0}; mode.report.mode = adaptive; mode.sensorMode = adaptive;
-      conditions.detection = good
+      [], overdue: [], at: 0}; mode.report.mode = adaptive; mode.sensorMode = adaptive; mode.cycle =
+      slowStreet
   orders.changed → stays
   orders.changed, orders x flash → stays
-    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: amber,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps = amber; orders
-      = [{intersection: x, order: flash}]
-  orders.changed, orders x fixed → stays
-    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
-      hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
-      fixed}]
+    says mode.changed {mode: flash, reason: override}
+    mode.report.mode = flash; mode.report.reason = override; orders = [{intersection: x, order:
+      flash}]
   orders.changed, orders x stage Q → stays
     says clock.wake {id: phases:call, atMs: 0}
     calls = [{id: manual:Q, kind: manual, group: q, stage: Q, rank: 100, fromMs: 0, untilMs: null,
@@ -471,17 +426,11 @@ given('a node', `
 
 given('a node with fixed-time control', `
   starts in dark
-    says phases.assessed {control: fixed, lampControl: waiting, orderedLamps: none, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
     plan = null; offsetMs = null; current = null; next = null; shown = null; calls = []; preemption
       = null; priority = null; walks = []; walkCallsMs = {}; connectedMs = 0; startedMs = 0;
       expected = null; forecasts = {forecasts: [], mispredictions: 0, fallbackUntilMs: null};
       hasLostSensors = false; lampControl = waiting; mode = {report: {mode: free, reason:
-      awaitingLamps}}; conditions = {control: fixed, lampControl: waiting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}; subscribers = []; orders = []
+      awaitingLamps}}; subscribers = []; orders = []
   replica.committed → stays
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
       15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}
@@ -489,105 +438,64 @@ given('a node with fixed-time control', `
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
       15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}
   arrivals.expected → stays
-    says phases.assessed {control: fixed, lampControl: waiting, orderedLamps: none, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: good, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 0}; conditions.detection = good
+      [], overdue: [], at: 0}
 `);
 
 given('a node with actuated control', `
   starts in dark
-    says phases.assessed {control: actuated, lampControl: waiting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
     plan = null; offsetMs = null; current = null; next = null; shown = null; calls = []; preemption
       = null; priority = null; walks = []; walkCallsMs = {}; connectedMs = 0; startedMs = 0;
       expected = null; forecasts = {forecasts: [], mispredictions: 0, fallbackUntilMs: null};
       hasLostSensors = false; lampControl = waiting; mode = {report: {mode: free, reason:
-      awaitingLamps}}; conditions = {control: actuated, lampControl: waiting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}; subscribers = []; orders = []
+      awaitingLamps}}; subscribers = []; orders = []
   arrivals.expected → stays
-    says phases.assessed {control: actuated, lampControl: waiting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: actuated, reason: awaitingLamps}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
       [], overdue: [], at: 0}; mode.report.mode = actuated; mode.sensorMode = actuated;
-      conditions.detection = good; vehicleCallsMs = {p: -5000}
+      vehicleCallsMs = {p: -5000}
   arrivals.expected, flows q 0.2, lanes l q 1 5 → stays
-    says phases.assessed {control: actuated, lampControl: waiting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: actuated, reason: awaitingLamps}
     walks = [q]; walkCallsMs.q = 0; expected = arrivals.expected {sensing: vehicles, stepS: 1,
       lanes: [{lane: l, vehicles: [{groups: [q], etaS: 1, waitedS: 5}]}], flows: [{group: q, perS:
       0.2}], inside: 0, stuck: [], barred: [], overdue: [], at: 0}; mode.report.mode = actuated;
-      mode.sensorMode = actuated; conditions.detection = good; vehicleCallsMs = {q: -5000}
+      mode.sensorMode = actuated; vehicleCallsMs = {q: -5000}
 `);
 
 given('a node with a fallback cycle', `
   starts in dark
-    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
     plan = null; offsetMs = null; current = null; next = null; shown = null; calls = []; preemption
       = null; priority = null; walks = []; walkCallsMs = {}; connectedMs = 0; startedMs = 0;
       expected = null; forecasts = {forecasts: [], mispredictions: 0, fallbackUntilMs: null};
       hasLostSensors = false; lampControl = waiting; mode = {report: {mode: free, reason:
-      awaitingLamps}}; conditions = {control: adaptive, lampControl: waiting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}; subscribers = []; orders = []
+      awaitingLamps}}; subscribers = []; orders = []
 `);
 
 given('a node with a long intergreen', `
   starts in dark
-    says phases.assessed {control: fixed, lampControl: waiting, orderedLamps: none, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
     plan = null; offsetMs = null; current = null; next = null; shown = null; calls = []; preemption
       = null; priority = null; walks = []; walkCallsMs = {}; connectedMs = 0; startedMs = 0;
       expected = null; forecasts = {forecasts: [], mispredictions: 0, fallbackUntilMs: null};
       hasLostSensors = false; lampControl = waiting; mode = {report: {mode: free, reason:
-      awaitingLamps}}; conditions = {control: fixed, lampControl: waiting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}; subscribers = []; orders = []
+      awaitingLamps}}; subscribers = []; orders = []
 `);
 
 given('a node with a shared intersection', `
   starts in dark
-    says phases.assessed {control: shared, lampControl: waiting, orderedLamps: none, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
     plan = null; offsetMs = null; current = null; next = null; shown = null; calls = []; preemption
       = null; priority = null; walks = []; walkCallsMs = {}; connectedMs = 0; startedMs = 0;
       expected = null; forecasts = {forecasts: [], mispredictions: 0, fallbackUntilMs: null};
       hasLostSensors = false; lampControl = waiting; mode = {report: {mode: free, reason:
-      awaitingLamps}}; conditions = {control: shared, lampControl: waiting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}; subscribers = []; orders = []
+      awaitingLamps}}; subscribers = []; orders = []
   phases.ask → stays; subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 5000}]
   lamps.ready → awaitingRightOfWay
-    says phases.assessed {control: shared, lampControl: running, orderedLamps: none, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
-    lampControl = running; mode.report.mode = shared; mode.report.reason = sharedIntersection;
-      conditions.lampControl = running
+    says mode.changed {mode: shared, reason: sharedIntersection}
+    lampControl = running; mode.report.mode = shared; mode.report.reason = sharedIntersection
   lamps.ready, canOverride false → awaitingRightOfWay
-    says phases.assessed {control: shared, lampControl: running, orderedLamps: none, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
-    lampControl = running; mode.report.mode = shared; mode.report.reason = sharedIntersection;
-      conditions.lampControl = running
+    says mode.changed {mode: shared, reason: sharedIntersection}
+    lampControl = running; mode.report.mode = shared; mode.report.reason = sharedIntersection
   calls.started → stays
 `);
 
@@ -597,193 +505,25 @@ given('a node without lamps', `
       = null; priority = null; walks = []; walkCallsMs = {}; connectedMs = 0; startedMs = 0;
       expected = null; forecasts = {forecasts: [], mispredictions: 0, fallbackUntilMs: null};
       hasLostSensors = false; lampControl = waiting; mode = {report: {mode: free, reason:
-      awaitingLamps}}; conditions = null; subscribers = []; orders = []
-  timebase.changed → stays; offsetMs = 0; midnightMs = 0; hasTimeBase = true
-  timebase.changed, no midnightMs → stays; offsetMs = 0; hasTimeBase = true
-  timekeeper.synced → stays; offsetMs = 0
-  arrivals.lost → stays; hasLostSensors = true
+      awaitingLamps}}; subscribers = []; orders = []
   lamps.lost → stays; lampControl = lost
   node.stopping → stopped; says lamps.leave; lampControl = released
   lamps.ready → stays
   lamps.ready, canOverride false → stays
-  arrivals.expected → stays
-    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
-      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 0}
   orders.changed, orders x flash → stays; orders = [{intersection: x, order: flash}]
 `);
 
 given('a node; timetable.selected', `
   in dark
   timetable.selected → stays
-  timetable.selected, plan x → stays
-    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    plan.intersections = []; conditions.hasPlan = false; conditions.runsFree = null
-  timebase.changed → stays
-    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
-    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
-  timekeeper.synced → stays
-    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
-    offsetMs = 0; conditions.isSynced = true
-  arrivals.lost → stays
-    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: lost, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
-    hasLostSensors = true; conditions.detection = lost
-  lamps.lost → stays
-    says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: true, isSynced: false, keepsTimetable: false, keepsActuation: false, runsFree:
-      true}
-    lampControl = lost; mode.report.reason = lampDriverLost; conditions.lampControl = lost
-  node.stopping → stopped
-    says lamps.leave
-    says phases.assessed {control: adaptive, lampControl: released, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
-    lampControl = released; mode.report.reason = stopping; conditions.lampControl = released
-  lamps.ready → startUp.waiting
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
-    says clock.wake {id: phases:start, atMs: 600}
-    lampControl = starting; mode.report.reason = startUp; conditions.lampControl = starting
-  arrivals.expected → stays
-    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
-    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
-      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 0}; mode.report.mode = adaptive; mode.sensorMode = adaptive;
-      conditions.detection = good
-  orders.changed, orders x flash → stays
-    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: amber,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
-    mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps = amber; orders
-      = [{intersection: x, order: flash}]
-  orders.changed, orders x fixed → stays
-    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
-      hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
-    mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
-      fixed}]
 `);
 
 given('a node; timebase.changed', `
   in dark
-  timetable.selected → stays
-    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
-    plan = {id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated: [x],
-      fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}]}; conditions.hasPlan =
-      true; conditions.runsFree = true
   timebase.changed → stays
   timebase.changed, offsetMs 1 → stays; offsetMs = 1
   timebase.changed, midnightMs 1 → stays; midnightMs = 1
   timekeeper.synced → stays
-  arrivals.lost → stays
-    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: lost, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    hasLostSensors = true; conditions.detection = lost
-  lamps.lost → stays
-    says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation: false}
-    lampControl = lost; mode.report.reason = lampDriverLost; conditions.lampControl = lost
-  node.stopping → stopped
-    says lamps.leave
-    says phases.assessed {control: adaptive, lampControl: released, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    lampControl = released; mode.report.reason = stopping; conditions.lampControl = released
-  lamps.ready → startUp.waiting
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    says clock.wake {id: phases:start, atMs: 600}
-    lampControl = starting; mode.report.reason = startUp; conditions.lampControl = starting
-  replica.committed → stays
-    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = coordinated;
-      conditions.hasPlan = true
-  replica.restored → stays
-    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = coordinated;
-      conditions.hasPlan = true
-  arrivals.expected → stays
-    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
-      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 0}; mode.report.mode = adaptive; mode.sensorMode = adaptive;
-      conditions.detection = good
-  orders.changed, orders x flash → stays
-    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: amber,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps = amber; orders
-      = [{intersection: x, order: flash}]
-  orders.changed, orders x fixed → stays
-    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
-      hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
-      fixed}]
-`);
-
-given('a node; timebase.changed, offsetMs 1', `
-  in dark
-  timebase.changed, midnightMs 1 → stays; offsetMs = 0; midnightMs = 1
-`);
-
-given('a node; timebase.changed, no offsetMs', `
-  in dark
-  timebase.changed → stays
-    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true
-  timebase.changed, midnightMs 1 → stays
-    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true; midnightMs = 1
 `);
 
 given('a node; node.stopping', `
@@ -797,60 +537,28 @@ given('a node; node.stopping', `
 given('a node; lamps.ready', `
   in startUp.waiting
   lamps.lost → dark
-    says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
-    lampControl = lost; mode.report.reason = lampDriverLost; conditions.lampControl = lost
+    says mode.changed {mode: free, reason: lampDriverLost}
+    lampControl = lost; mode.report.reason = lampDriverLost
   lamps.refused → stays
-    says phases.assessed {control: adaptive, lampControl: rejected, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: free, reason: commandRejected}
     says clock.wake {id: phases:start, atMs: 600}
-    lampControl = rejected; mode.report.reason = commandRejected; conditions.lampControl = rejected
+    lampControl = rejected; mode.report.reason = commandRejected
   clock.due → stays
   clock.due, atMs 1 → stays
   orders.changed → stays
   orders.changed, orders x flash → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps = amber; orders
-      = [{intersection: x, order: flash}]
-  orders.changed, orders x fixed → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
-      fixed}]
+    says mode.changed {mode: flash, reason: override}
+    mode.report.mode = flash; mode.report.reason = override; orders = [{intersection: x, order:
+      flash}]
   wait → startUp.clearing
 `);
 
 given('a node; arrivals.expected, flows q 0.2, lanes l q 1 5', `
   in dark
   arrivals.lost → stays
-    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: lost, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    expected = null; hasLostSensors = true; mode.sensorMode = null; mode.report.mode = free;
-      conditions.detection = lost
-  replica.committed → stays
-    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.hasPlan = true
-  replica.restored → stays
-    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.hasPlan = true
+    says mode.changed {mode: free, reason: awaitingLamps}
+    expected = null; hasLostSensors = true; mode.sensorMode = null; mode.cycle = null;
+      mode.report.mode = free
   arrivals.expected, flows q 0.2, lanes l q 1 5 → stays
 `);
 
@@ -865,11 +573,7 @@ given('a node; lamps.ready, no canOverride', `
 
 given('a node with fixed-time control; arrivals.expected, flows q 0.2, lanes l q 1 5', `
   in dark
-  arrivals.lost → stays
-    says phases.assessed {control: fixed, lampControl: waiting, orderedLamps: none, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: lost, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
-    expected = null; hasLostSensors = true; conditions.detection = lost
+  arrivals.lost → stays; expected = null; hasLostSensors = true
 `);
 
 given('a node with a fallback cycle; lamps.ready', `
@@ -879,158 +583,42 @@ given('a node with a fallback cycle; lamps.ready', `
     says clock.wake {id: phases:start, atMs: 1200}
 `);
 
-given('a node with a shared intersection; timetable.selected', `
-  in dark
-  lamps.ready → awaitingRightOfWay
-    says phases.assessed {control: shared, lampControl: running, orderedLamps: none, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: true, isSynced: false, keepsTimetable: false, keepsActuation: false, runsFree:
-      true}
-    lampControl = running; mode.report.mode = shared; mode.report.reason = sharedIntersection;
-      conditions.lampControl = running
-`);
-
-given('a node with a shared intersection; timebase.changed', `
-  in dark
-  lamps.ready → awaitingRightOfWay
-    says phases.assessed {control: shared, lampControl: running, orderedLamps: none, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation: false}
-    lampControl = running; mode.report.mode = shared; mode.report.reason = sharedIntersection;
-      conditions.lampControl = running
-`);
-
 given('a node with a shared intersection; lamps.ready', `
   in awaitingRightOfWay
   lamps.refused → stays
   orders.changed → stays
   orders.changed, orders x flash → stays
-    says phases.assessed {control: shared, lampControl: running, orderedLamps: amber, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
-    mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps = amber; orders
-      = [{intersection: x, order: flash}]
-  orders.changed, orders x fixed → stays
-    says phases.assessed {control: shared, lampControl: running, orderedLamps: none, hasFixedOrder:
-      true, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
-    mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
-      fixed}]
-`);
-
-given('a node without lamps; arrivals.expected, flows q 0.2, lanes l q 1 5', `
-  in dark
-  arrivals.lost → stays; expected = null; hasLostSensors = true
-`);
-
-given('a node; timetable.selected; lamps.ready', `
-  in startUp.waiting
-  lamps.refused → stays
-    says phases.assessed {control: adaptive, lampControl: rejected, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
-    says clock.wake {id: phases:start, atMs: 600}
-    lampControl = rejected; mode.report.reason = commandRejected; conditions.lampControl = rejected
-  orders.changed, orders x flash → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
-    mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps = amber; orders
-      = [{intersection: x, order: flash}]
-  orders.changed, orders x fixed → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
-    mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
-      fixed}]
-`);
-
-given('a node; timebase.changed; lamps.ready', `
-  in startUp.waiting
-  lamps.refused → stays
-    says phases.assessed {control: adaptive, lampControl: rejected, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    says clock.wake {id: phases:start, atMs: 600}
-    lampControl = rejected; mode.report.reason = commandRejected; conditions.lampControl = rejected
-  orders.changed, orders x flash → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps = amber; orders
-      = [{intersection: x, order: flash}]
-  orders.changed, orders x fixed → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
-      fixed}]
+    says mode.changed {mode: flash, reason: override}
+    mode.report.mode = flash; mode.report.reason = override; orders = [{intersection: x, order:
+      flash}]
 `);
 
 given('a node; lamps.ready; wait', `
   in startUp.clearing
-  timetable.selected, plan x → stays; plan = {id: x, cycleS: 6, intersections: []}
-  timebase.changed, source carried → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
-  timebase.changed, local 0 0 → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
-  timebase.changed, isConfirmed false → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
-  timebase.changed, offsetMs 1 → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 1; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
-  timebase.changed, midnightMs 1 → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true; midnightMs = 1; hasTimeBase = true
-  timebase.changed, planOffsetMs 1 → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
-  timekeeper.synced, isOwn false → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true
-  lamps.input, active false → stays
+  timetable.selected, plan x → stays
+    plan = {id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated: [x],
+      fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}], adjusted: []}
+  timebase.changed, source carried → stays; offsetMs = 0; midnightMs = 0; hasTimeBase = true
+  timebase.changed, local 0 0 → stays; offsetMs = 0; midnightMs = 0; hasTimeBase = true
+  timebase.changed, isConfirmed false → stays; offsetMs = 0; midnightMs = 0; hasTimeBase = true
+  timebase.changed, offsetMs 1 → stays; offsetMs = 1; midnightMs = 0; hasTimeBase = true
+  timebase.changed, midnightMs 1 → stays; offsetMs = 0; midnightMs = 1; hasTimeBase = true
+  timebase.changed, planOffsetMs 1 → stays; offsetMs = 0; midnightMs = 0; hasTimeBase = true
+  timekeeper.synced, isOwn false → stays; offsetMs = 0
+  lamps.input, input call → stays; walks = [q]; walkCallsMs.q = 600
   lamps.input, group p → stays
     says clock.wake {id: phases:call, atMs: 600}
     calls = [{id: local:p, kind: local, group: p, rank: 10, fromMs: 600, untilMs: null,
       adjustedGreenStartMs: null}]
-  lamps.input, input call → stays; walks = [q]; walkCallsMs.q = 600
+  lamps.input, active false → stays
+  lamps.input, isInternal false → stays
+    says clock.wake {id: phases:call, atMs: 600}
+    calls = [{id: local:q, kind: local, group: q, rank: 10, fromMs: 600, untilMs: null,
+      adjustedGreenStartMs: null}]
   lamps.refused → startUp.waiting
-    says phases.assessed {control: adaptive, lampControl: rejected, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: free, reason: commandRejected}
     says clock.wake {id: phases:start, atMs: 1200}
-    lampControl = rejected; mode.report.reason = commandRejected; conditions.lampControl = rejected
+    lampControl = rejected; mode.report.reason = commandRejected
   clock.due, atMs 1 → stays
   phases.ask, from c → stays
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
@@ -1064,21 +652,13 @@ given('a node; lamps.ready; wait', `
   lamps.scheduleReported, schedule 600 red -20000 green -10000 amber -7000 → stays
   lamps.scheduleReported, schedule 600 red -20000 green -10000 amber -7000 (2) → stays
   replica.committed → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: fixed, reason: startUp}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = fixed;
-      conditions.hasPlan = true
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = fixed
   replica.restored → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: fixed, reason: startUp}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = fixed;
-      conditions.hasPlan = true
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = fixed
   replica.committed, command preempt.call fire, index 5 → stays
     says clock.wake {id: phases:call, atMs: 600}
     calls = [{id: fire, kind: district, group: p, rank: 20, fromMs: 600, untilMs: 30600,
@@ -1105,57 +685,37 @@ given('a node; lamps.ready; wait', `
     calls = [{id: bus, kind: transit, group: q, rank: 100, fromMs: 600, untilMs: 20600,
       adjustedGreenStartMs: null}]
   arrivals.expected → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: adaptive, reason: startUp}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 600}; mode.report.mode = adaptive; mode.sensorMode = adaptive;
-      conditions.detection = good
+      [], overdue: [], at: 600}; mode.report.mode = adaptive; mode.sensorMode = adaptive; mode.cycle
+      = slowStreet
   arrivals.expected, flows q 0.2, lanes l q 1 5 → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: adaptive, reason: startUp}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [q], etaS: 1, waitedS: 5}]}], flows: [{group: q, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 600}; mode.report.mode = adaptive; mode.sensorMode = adaptive;
-      conditions.detection = good
+      [], overdue: [], at: 600}; mode.report.mode = adaptive; mode.sensorMode = adaptive; mode.cycle
+      = slowStreet
   arrivals.expected, flows q 0.2, inside 1, lanes l q 1 5 → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: adaptive, reason: startUp}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [q], etaS: 1, waitedS: 5}]}], flows: [{group: q, perS: 0.2}], inside: 1, stuck: [], barred:
-      [], overdue: [], at: 600}; mode.report.mode = adaptive; mode.sensorMode = adaptive;
-      conditions.detection = good
+      [], overdue: [], at: 600}; mode.report.mode = adaptive; mode.sensorMode = adaptive; mode.cycle
+      = slowStreet
   arrivals.expected, flows none, lanes none, sensing loops → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: adaptive, reason: startUp}
     expected = arrivals.expected {sensing: loops, stepS: 1, lanes: [], flows: [], inside: 0, stuck:
       [], barred: [], overdue: [], at: 600}; mode.report.mode = adaptive; mode.sensorMode =
-      adaptive; conditions.detection = good
+      adaptive; mode.cycle = slowStreet
   orders.changed → stays
   orders.changed, orders x flash → ordered
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: flash, reason: override}
     says lamps.show {notAfterMs: 240600, timelines: {}, flash: {lamps: amber, untilMs: 240600}}
     says clock.wake {id: phases:flash, atMs: 30600}
-    mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps = amber; orders
-      = [{intersection: x, order: flash}]
+    mode.report.mode = flash; mode.report.reason = override; orders = [{intersection: x, order:
+      flash}]
   orders.changed, orders x fixed → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
-      fixed}]
+    mode.ignoresSensors = true; orders = [{intersection: x, order: fixed}]
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown', `
@@ -1184,55 +744,26 @@ given('a node; lamps.ready, no canOverride; lamps.shown, lamps flashingAmber fla
 
 given('a node with a fallback cycle; lamps.ready; wait', `
   in startUp.asking
-  timetable.selected, plan x → stays; plan = {id: x, cycleS: 6, intersections: []}
-  timebase.changed, source carried → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
-  timebase.changed, local 0 0 → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
-  timebase.changed, isConfirmed false → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
-  timebase.changed, offsetMs 1 → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 1; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
-  timebase.changed, midnightMs 1 → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true; midnightMs = 1; hasTimeBase = true
-  timebase.changed, planOffsetMs 1 → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
-  timekeeper.synced, isOwn false → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true
-  lamps.input, active false → stays
+  timetable.selected, plan x → stays
+    plan = {id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated: [x],
+      fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}], adjusted: []}
+  timebase.changed, source carried → stays; offsetMs = 0; midnightMs = 0; hasTimeBase = true
+  timebase.changed, local 0 0 → stays; offsetMs = 0; midnightMs = 0; hasTimeBase = true
+  timebase.changed, isConfirmed false → stays; offsetMs = 0; midnightMs = 0; hasTimeBase = true
+  timebase.changed, offsetMs 1 → stays; offsetMs = 1; midnightMs = 0; hasTimeBase = true
+  timebase.changed, midnightMs 1 → stays; offsetMs = 0; midnightMs = 1; hasTimeBase = true
+  timebase.changed, planOffsetMs 1 → stays; offsetMs = 0; midnightMs = 0; hasTimeBase = true
+  timekeeper.synced, isOwn false → stays; offsetMs = 0
+  lamps.input, input call → stays; walks = [q]; walkCallsMs.q = 600
   lamps.input, group p → stays
     says clock.wake {id: phases:call, atMs: 600}
     calls = [{id: local:p, kind: local, group: p, rank: 10, fromMs: 600, untilMs: null,
       adjustedGreenStartMs: null}]
-  lamps.input, input call → stays; walks = [q]; walkCallsMs.q = 600
+  lamps.input, active false → stays
+  lamps.input, isInternal false → stays
+    says clock.wake {id: phases:call, atMs: 600}
+    calls = [{id: local:q, kind: local, group: q, rank: 10, fromMs: 600, untilMs: null,
+      adjustedGreenStartMs: null}]
   clock.due → stays
   clock.due, atMs 1 → stays
   phases.ask, from c → stays
@@ -1277,21 +808,13 @@ given('a node with a fallback cycle; lamps.ready; wait', `
       untilMs: null, sinceMs: 1600, startRule: startUp}], q: [], r: []}, untilMs: 13600, hold:
       {rule: fixedTime, setsEnd: true}}; startedMs = 1600
   replica.committed → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: fixed, reason: startUp}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = fixed;
-      conditions.hasPlan = true
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = fixed
   replica.restored → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: fixed, reason: startUp}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = fixed;
-      conditions.hasPlan = true
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = fixed
   replica.committed, command preempt.call fire, index 5 → stays
     says clock.wake {id: phases:call, atMs: 600}
     calls = [{id: fire, kind: district, group: p, rank: 20, fromMs: 600, untilMs: 30600,
@@ -1318,57 +841,37 @@ given('a node with a fallback cycle; lamps.ready; wait', `
     calls = [{id: bus, kind: transit, group: q, rank: 100, fromMs: 600, untilMs: 20600,
       adjustedGreenStartMs: null}]
   arrivals.expected → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: adaptive, reason: startUp}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 600}; mode.report.mode = adaptive; mode.sensorMode = adaptive;
-      conditions.detection = good
+      [], overdue: [], at: 600}; mode.report.mode = adaptive; mode.sensorMode = adaptive; mode.cycle
+      = slowStreet
   arrivals.expected, flows q 0.2, lanes l q 1 5 → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: adaptive, reason: startUp}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [q], etaS: 1, waitedS: 5}]}], flows: [{group: q, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 600}; mode.report.mode = adaptive; mode.sensorMode = adaptive;
-      conditions.detection = good
+      [], overdue: [], at: 600}; mode.report.mode = adaptive; mode.sensorMode = adaptive; mode.cycle
+      = slowStreet
   arrivals.expected, flows q 0.2, inside 1, lanes l q 1 5 → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: adaptive, reason: startUp}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [q], etaS: 1, waitedS: 5}]}], flows: [{group: q, perS: 0.2}], inside: 1, stuck: [], barred:
-      [], overdue: [], at: 600}; mode.report.mode = adaptive; mode.sensorMode = adaptive;
-      conditions.detection = good
+      [], overdue: [], at: 600}; mode.report.mode = adaptive; mode.sensorMode = adaptive; mode.cycle
+      = slowStreet
   arrivals.expected, flows none, lanes none, sensing loops → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: adaptive, reason: startUp}
     expected = arrivals.expected {sensing: loops, stepS: 1, lanes: [], flows: [], inside: 0, stuck:
       [], barred: [], overdue: [], at: 600}; mode.report.mode = adaptive; mode.sensorMode =
-      adaptive; conditions.detection = good
+      adaptive; mode.cycle = slowStreet
   orders.changed → stays
   orders.changed, orders x flash → ordered
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: flash, reason: override}
     says lamps.show {notAfterMs: 240600, timelines: {}, flash: {lamps: amber, untilMs: 240600}}
     says clock.wake {id: phases:flash, atMs: 30600}
-    mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps = amber; orders
-      = [{intersection: x, order: flash}]
+    mode.report.mode = flash; mode.report.reason = override; orders = [{intersection: x, order:
+      flash}]
   orders.changed, orders x fixed → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
-      fixed}]
+    mode.ignoresSensors = true; orders = [{intersection: x, order: fixed}]
   wait → startUp.clearing
 `);
 
@@ -1385,69 +888,9 @@ given('a node with a long intergreen; lamps.ready; wait', `
       298600
 `);
 
-given('a node with a shared intersection; timetable.selected; lamps.ready', `
-  in awaitingRightOfWay
-  orders.changed, orders x flash → stays
-    says phases.assessed {control: shared, lampControl: running, orderedLamps: amber, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: true, isSynced: false, keepsTimetable: false, keepsActuation: false, runsFree:
-      true}
-    mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps = amber; orders
-      = [{intersection: x, order: flash}]
-  orders.changed, orders x fixed → stays
-    says phases.assessed {control: shared, lampControl: running, orderedLamps: none, hasFixedOrder:
-      true, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: true, isSynced: false, keepsTimetable: false, keepsActuation: false, runsFree:
-      true}
-    mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
-      fixed}]
-`);
-
-given('a node with a shared intersection; timebase.changed; lamps.ready', `
-  in awaitingRightOfWay
-  orders.changed, orders x flash → stays
-    says phases.assessed {control: shared, lampControl: running, orderedLamps: amber, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation: false}
-    mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps = amber; orders
-      = [{intersection: x, order: flash}]
-  orders.changed, orders x fixed → stays
-    says phases.assessed {control: shared, lampControl: running, orderedLamps: none, hasFixedOrder:
-      true, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation: false}
-    mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
-      fixed}]
-`);
-
-given('a node; timetable.selected; lamps.ready; wait', `
+given('a node; lamps.ready; wait; timebase.changed, midnightMs 1', `
   in startUp.clearing
-  orders.changed, orders x flash → ordered
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
-    says lamps.show {notAfterMs: 240600, timelines: {}, flash: {lamps: amber, untilMs: 240600}}
-    says clock.wake {id: phases:flash, atMs: 30600}
-    mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps = amber; orders
-      = [{intersection: x, order: flash}]
-`);
-
-given('a node; timebase.changed; lamps.ready; wait', `
-  in startUp.clearing
-  orders.changed, orders x flash → ordered
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    says lamps.show {notAfterMs: 240600, timelines: {}, flash: {lamps: amber, untilMs: 240600}}
-    says clock.wake {id: phases:flash, atMs: 30600}
-    mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps = amber; orders
-      = [{intersection: x, order: flash}]
-`);
-
-given('a node; lamps.ready; wait; timekeeper.synced', `
-  in startUp.clearing
-  timebase.changed, no midnightMs → stays; hasTimeBase = true
+  timebase.changed, offsetMs 1 → stays; offsetMs = 1; midnightMs = 0
 `);
 
 given('a node; lamps.ready; wait; lamps.shown', `
@@ -1457,77 +900,42 @@ given('a node; lamps.ready; wait; lamps.shown', `
   lamps.shown → stays
   orders.changed → stays
   orders.changed, orders x flash → ordered
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: flash, reason: override}
     says lamps.show {notAfterMs: 240600, timelines: {}, flash: {lamps: amber, untilMs: 240600}}
     says clock.wake {id: phases:flash, atMs: 30600}
-    next = null; mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps =
-      amber; orders = [{intersection: x, order: flash}]
+    next = null; mode.report.mode = flash; mode.report.reason = override; orders = [{intersection:
+      x, order: flash}]
   orders.changed, orders x fixed → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
-      fixed}]
+    mode.ignoresSensors = true; orders = [{intersection: x, order: fixed}]
   wait → green.undecided
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: free, reason: noSensors}
     says phases.changed {mode: free, greenS: 12, stage: P}
     says clock.wake {id: phases:decide, atMs: 16800}
     current = {stage: {id: P, green: [p]}, fromMs: 5800, times: {p: [{lamp: green, fromMs: 5800,
       untilMs: null, sinceMs: 5800, startRule: startUp}], q: [], r: []}, untilMs: 17800, hold:
       {rule: fixedTime, setsEnd: true}}; next = null; lampControl = running; mode.report.reason =
-      noSensors; conditions.lampControl = running
+      noSensors
 `);
 
 given('a node; lamps.ready; wait; orders.changed, orders x flash', `
   in ordered
-  lamps.lost → dark
-    says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: amber, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
-    lampControl = lost; conditions.lampControl = lost
   lamps.refused → startUp.waiting
-    says phases.assessed {control: adaptive, lampControl: rejected, orderedLamps: amber,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
     says clock.wake {id: phases:start, atMs: 1200}
-    lampControl = rejected; conditions.lampControl = rejected
+    lampControl = rejected
   clock.due → stays
   clock.due, atMs 1 → stays
-  node.stopping → stopped
-    says lamps.leave
-    says phases.assessed {control: adaptive, lampControl: released, orderedLamps: amber,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    lampControl = released; conditions.lampControl = released
   orders.changed → startUp.waiting
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: free, reason: startUp}
     says clock.wake {id: phases:start, atMs: 1200}
-    mode.report.mode = free; mode.report.reason = startUp; conditions.orderedLamps = none; orders =
-      []
+    mode.report.mode = free; mode.report.reason = startUp; orders = []
   orders.changed, orders x flash → stays
     says lamps.show {notAfterMs: 240600, timelines: {}, flash: {lamps: amber, untilMs: 240600}}
     says clock.wake {id: phases:flash, atMs: 30600}
   orders.changed, orders x fixed → startUp.waiting
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: free, reason: startUp}
     says clock.wake {id: phases:start, atMs: 1200}
-    mode.report.mode = free; mode.report.reason = startUp; mode.ignoresSensors = true;
-      conditions.orderedLamps = none; conditions.hasFixedOrder = true; orders = [{intersection: x,
-      order: fixed}]
+    mode.report.mode = free; mode.report.reason = startUp; mode.ignoresSensors = true; orders =
+      [{intersection: x, order: fixed}]
   wait → stays
     says lamps.show {notAfterMs: 270600, timelines: {}, flash: {lamps: amber, untilMs: 270600}}
     says clock.wake {id: phases:flash, atMs: 60600}
@@ -1540,96 +948,49 @@ given('a node; lamps.ready, no canOverride; replica.committed, command preempt.c
     calls = []
 `);
 
-given('a node with a fallback cycle; timetable.selected; lamps.ready; wait', `
-  in startUp.asking
-  orders.changed, orders x flash → ordered
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
-    says lamps.show {notAfterMs: 240600, timelines: {}, flash: {lamps: amber, untilMs: 240600}}
-    says clock.wake {id: phases:flash, atMs: 30600}
-    mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps = amber; orders
-      = [{intersection: x, order: flash}]
-`);
-
-given('a node with a fallback cycle; timebase.changed; lamps.ready; wait', `
-  in startUp.asking
-  orders.changed, orders x flash → ordered
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    says lamps.show {notAfterMs: 240600, timelines: {}, flash: {lamps: amber, untilMs: 240600}}
-    says clock.wake {id: phases:flash, atMs: 30600}
-    mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps = amber; orders
-      = [{intersection: x, order: flash}]
-`);
-
 given('a node with a fallback cycle; lamps.ready; wait; lamps.scheduleReported, schedule 600 red -20000 green 20000 amber 23000', `
   in redClearance
   clock.due → stays
   clock.due, atMs 1 → stays
   arrivals.expected → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: adaptive, reason: startUp}
     says clock.wake {id: phases:change, atMs: -20000}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 600}; mode.report.mode = adaptive; mode.sensorMode = adaptive;
-      conditions.detection = good
+      [], overdue: [], at: 600}; mode.report.mode = adaptive; mode.sensorMode = adaptive; mode.cycle
+      = slowStreet
   orders.changed, orders x flash → ordered
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: flash, reason: override}
     says lamps.show {notAfterMs: 240600, timelines: {}, flash: {lamps: amber, untilMs: 240600}}
     says clock.wake {id: phases:flash, atMs: 30600}
-    current = null; next = null; mode.report.mode = flash; mode.report.reason = override;
-      conditions.orderedLamps = amber; orders = [{intersection: x, order: flash}]
+    current = null; next = null; mode.report.mode = flash; mode.report.reason = override; orders =
+      [{intersection: x, order: flash}]
   wait → green.undecided
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: free, reason: noSensors}
     says phases.changed {mode: free, greenS: 40, stage: P}
     says clock.wake {id: phases:decide, atMs: 19000}
-    current.untilMs = 20000; next = null; lampControl = running; mode.report.reason = noSensors;
-      conditions.lampControl = running
+    current.untilMs = 20000; next = null; lampControl = running; mode.report.reason = noSensors
 `);
 
 given('a node with a long intergreen; lamps.ready; wait; lamps.shown', `
   in allRed
   lamps.lost → dark
-    says phases.assessed {control: fixed, lampControl: lost, orderedLamps: none, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
-    lampControl = lost; mode.report.reason = lampDriverLost; conditions.lampControl = lost; cutMs =
-      null
+    says mode.changed {mode: free, reason: lampDriverLost}
+    lampControl = lost; mode.report.reason = lampDriverLost; cutMs = null
   lamps.refused → startUp.waiting
-    says phases.assessed {control: fixed, lampControl: rejected, orderedLamps: none, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
+    says mode.changed {mode: free, reason: commandRejected}
     says clock.wake {id: phases:start, atMs: 1200}
-    lampControl = rejected; mode.report.reason = commandRejected; conditions.lampControl = rejected;
-      cutMs = null
+    lampControl = rejected; mode.report.reason = commandRejected; cutMs = null
   node.stopping → stopped
     says lamps.leave
-    says phases.assessed {control: fixed, lampControl: released, orderedLamps: none, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
-    lampControl = released; mode.report.reason = stopping; conditions.lampControl = released; cutMs
-      = null
+    says mode.changed {mode: free, reason: stopping}
+    lampControl = released; mode.report.reason = stopping; cutMs = null
   orders.changed, orders x flash → ordered
-    says phases.assessed {control: fixed, lampControl: starting, orderedLamps: amber, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
+    says mode.changed {mode: flash, reason: override}
     says lamps.show {notAfterMs: 240600, timelines: {}, flash: {lamps: amber, untilMs: 240600}}
     says clock.wake {id: phases:flash, atMs: 30600}
-    next = null; mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps =
-      amber; orders = [{intersection: x, order: flash}]; cutMs = null
+    next = null; mode.report.mode = flash; mode.report.reason = override; orders = [{intersection:
+      x, order: flash}]; cutMs = null
   wait → stays
     says lamps.show {timelines: {p: [{lamp: red, untilMs: 447600}], q: [{lamp: red, untilMs:
       400800}, {lamp: green, untilMs: 405800}, {lamp: amber, untilMs: 408800}, {lamp: red, untilMs:
@@ -1637,228 +998,39 @@ given('a node with a long intergreen; lamps.ready; wait; lamps.shown', `
     cutMs = null
 `);
 
-given('a node; timetable.selected; lamps.ready; wait; timebase.changed, offsetMs 1', `
-  in startUp.clearing
-  timetable.selected, plan x → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    plan.intersections = []; conditions.hasPlan = false; conditions.runsFree = null
-  arrivals.lost → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: lost, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
-    hasLostSensors = true; conditions.detection = lost
-  lamps.lost → dark
-    says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: true, isSynced: true, keepsTimetable: false, keepsActuation: false, runsFree:
-      true}
-    lampControl = lost; mode.report.reason = lampDriverLost; conditions.lampControl = lost
-  lamps.refused → startUp.waiting
-    says phases.assessed {control: adaptive, lampControl: rejected, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
-    says clock.wake {id: phases:start, atMs: 1200}
-    lampControl = rejected; mode.report.reason = commandRejected; conditions.lampControl = rejected
-  node.stopping → stopped
-    says lamps.leave
-    says phases.assessed {control: adaptive, lampControl: released, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
-    lampControl = released; mode.report.reason = stopping; conditions.lampControl = released
-  arrivals.expected → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
-    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
-      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 600}; mode.report.mode = adaptive; mode.sensorMode = adaptive;
-      conditions.detection = good
-  orders.changed, orders x flash → ordered
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
-    says lamps.show {notAfterMs: 240600, timelines: {}, flash: {lamps: amber, untilMs: 240600}}
-    says clock.wake {id: phases:flash, atMs: 30600}
-    mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps = amber; orders
-      = [{intersection: x, order: flash}]
-  orders.changed, orders x fixed → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
-    mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
-      fixed}]
-`);
-
-given('a node; timetable.selected; lamps.ready; wait; lamps.shown', `
+given('a node; lamps.ready; wait; lamps.shown; arrivals.expected, flows q 0.2, lanes l q 1 5', `
   in allRed
-  orders.changed, orders x flash → ordered
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
-    says lamps.show {notAfterMs: 240600, timelines: {}, flash: {lamps: amber, untilMs: 240600}}
-    says clock.wake {id: phases:flash, atMs: 30600}
-    next = null; mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps =
-      amber; orders = [{intersection: x, order: flash}]
   orders.changed, orders x fixed → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
-    mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
-      fixed}]
-  wait → green.undecided
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
-    says phases.changed {mode: free, greenS: 12, stage: P}
-    says clock.wake {id: phases:decide, atMs: 16800}
-    current = {stage: {id: P, green: [p]}, fromMs: 5800, times: {p: [{lamp: green, fromMs: 5800,
-      untilMs: null, sinceMs: 5800, startRule: startUp}], q: [], r: []}, untilMs: 17800, hold:
-      {rule: fixedTime, setsEnd: true}}; next = null; lampControl = running; mode.report.reason =
-      noSensors; conditions.lampControl = running
-`);
-
-given('a node; timetable.selected; lamps.ready; wait; orders.changed, orders x flash', `
-  in ordered
-  orders.changed → startUp.waiting
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
-    says clock.wake {id: phases:start, atMs: 1200}
-    mode.report.mode = free; mode.report.reason = startUp; conditions.orderedLamps = none; orders =
-      []
-  orders.changed, orders x fixed → startUp.waiting
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
-    says clock.wake {id: phases:start, atMs: 1200}
-    mode.report.mode = free; mode.report.reason = startUp; mode.ignoresSensors = true;
-      conditions.orderedLamps = none; conditions.hasFixedOrder = true; orders = [{intersection: x,
-      order: fixed}]
-`);
-
-given('a node; timebase.changed; lamps.ready; wait; lamps.shown', `
-  in allRed
-  orders.changed, orders x flash → ordered
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    says lamps.show {notAfterMs: 240600, timelines: {}, flash: {lamps: amber, untilMs: 240600}}
-    says clock.wake {id: phases:flash, atMs: 30600}
-    next = null; mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps =
-      amber; orders = [{intersection: x, order: flash}]
-  orders.changed, orders x fixed → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
-      fixed}]
-  wait → green.undecided
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    says phases.changed {mode: free, greenS: 12, stage: P}
-    says clock.wake {id: phases:decide, atMs: 16800}
-    current = {stage: {id: P, green: [p]}, fromMs: 5800, times: {p: [{lamp: green, fromMs: 5800,
-      untilMs: null, sinceMs: 5800, startRule: startUp}], q: [], r: []}, untilMs: 17800, hold:
-      {rule: fixedTime, setsEnd: true}}; next = null; lampControl = running; mode.report.reason =
-      noSensors; conditions.lampControl = running
-`);
-
-given('a node; timebase.changed; lamps.ready; wait; orders.changed, orders x flash', `
-  in ordered
-  orders.changed → startUp.waiting
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    says clock.wake {id: phases:start, atMs: 1200}
-    mode.report.mode = free; mode.report.reason = startUp; conditions.orderedLamps = none; orders =
-      []
-  orders.changed, orders x fixed → startUp.waiting
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    says clock.wake {id: phases:start, atMs: 1200}
-    mode.report.mode = free; mode.report.reason = startUp; mode.ignoresSensors = true;
-      conditions.orderedLamps = none; conditions.hasFixedOrder = true; orders = [{intersection: x,
-      order: fixed}]
+    says mode.changed {mode: free, reason: startUp}
+    mode.sensorMode = null; mode.cycle = null; mode.report.mode = free; mode.ignoresSensors = true;
+      orders = [{intersection: x, order: fixed}]
 `);
 
 given('a node; lamps.ready; wait; lamps.shown; wait', `
   in green.undecided
-  timetable.selected, plan x → stays; plan = {id: x, cycleS: 6, intersections: []}
-  timebase.changed, source carried → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
-  timebase.changed, local 0 0 → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
-  timebase.changed, isConfirmed false → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
-  timebase.changed, offsetMs 1 → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 1; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
-  timebase.changed, midnightMs 1 → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true; midnightMs = 1; hasTimeBase = true
-  timebase.changed, planOffsetMs 1 → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
-  timekeeper.synced, isOwn false → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true
+  timetable.selected, plan x → stays
+    plan = {id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated: [x],
+      fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}], adjusted: []}
+  timebase.changed, source carried → stays; offsetMs = 0; midnightMs = 0; hasTimeBase = true
+  timebase.changed, local 0 0 → stays; offsetMs = 0; midnightMs = 0; hasTimeBase = true
+  timebase.changed, isConfirmed false → stays; offsetMs = 0; midnightMs = 0; hasTimeBase = true
+  timebase.changed, offsetMs 1 → stays; offsetMs = 1; midnightMs = 0; hasTimeBase = true
+  timebase.changed, midnightMs 1 → stays; offsetMs = 0; midnightMs = 1; hasTimeBase = true
+  timebase.changed, planOffsetMs 1 → stays; offsetMs = 0; midnightMs = 0; hasTimeBase = true
+  timekeeper.synced, isOwn false → stays; offsetMs = 0
   arrivals.lost → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: lost, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    hasLostSensors = true; mode.report.reason = sensorsLost; conditions.detection = lost
-  lamps.input, active false → stays
+    says mode.changed {mode: free, reason: sensorsLost}
+    hasLostSensors = true; mode.report.reason = sensorsLost
+  lamps.input, input call → stays; walks = [q]; walkCallsMs.q = 5800
   lamps.input, group p → stays
     says clock.wake {id: phases:call, atMs: 5800}
     calls = [{id: local:p, kind: local, group: p, rank: 10, fromMs: 5800, untilMs: null,
       adjustedGreenStartMs: null}]
-  lamps.input, input call → stays; walks = [q]; walkCallsMs.q = 5800
+  lamps.input, active false → stays
+  lamps.input, isInternal false → stays
+    says clock.wake {id: phases:call, atMs: 5800}
+    calls = [{id: local:q, kind: local, group: q, rank: 10, fromMs: 5800, untilMs: null,
+      adjustedGreenStartMs: null}]
   clock.due → stays
   clock.due, atMs 1 → stays
   phases.ask, from c → stays
@@ -1886,21 +1058,13 @@ given('a node; lamps.ready; wait; lamps.shown; wait', `
   lamps.scheduleReported, schedule 600 red -20000 green -10000 amber -7000 → stays
   lamps.scheduleReported, schedule 600 red -20000 green -10000 amber -7000 (2) → stays
   replica.committed → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: fixed, reason: noSensors}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = fixed;
-      conditions.hasPlan = true
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = fixed
   replica.restored → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: fixed, reason: noSensors}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = fixed;
-      conditions.hasPlan = true
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = fixed
   replica.committed, command preempt.call fire, index 5 → stays
     says clock.wake {id: phases:call, atMs: 5800}
     calls = [{id: fire, kind: district, group: p, rank: 20, fromMs: 5800, untilMs: 35800,
@@ -1927,66 +1091,43 @@ given('a node; lamps.ready; wait; lamps.shown; wait', `
     calls = [{id: bus, kind: transit, group: q, rank: 100, fromMs: 5800, untilMs: 25800,
       adjustedGreenStartMs: null}]
   arrivals.expected → green.sensing
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: adaptive}
     current.hold.rule = minimumGreen; current.hold.setsEnd = null; expected = arrivals.expected
       {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups: [p], etaS: 1, waitedS:
       5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred: [], overdue: [], at:
       5800}; mode.report.mode = adaptive; mode.report.reason = null; mode.sensorMode = adaptive;
-      conditions.detection = good
+      mode.cycle = slowStreet
   arrivals.expected, flows q 0.2, lanes l q 1 5 → green.sensing
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: adaptive}
     current.hold.rule = minimumGreen; current.hold.setsEnd = null; expected = arrivals.expected
       {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups: [q], etaS: 1, waitedS:
       5}]}], flows: [{group: q, perS: 0.2}], inside: 0, stuck: [], barred: [], overdue: [], at:
       5800}; mode.report.mode = adaptive; mode.report.reason = null; mode.sensorMode = adaptive;
-      conditions.detection = good
+      mode.cycle = slowStreet
   arrivals.expected, flows q 0.2, inside 1, lanes l q 1 5 → green.sensing
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: adaptive}
     current.hold.rule = minimumGreen; current.hold.setsEnd = null; expected = arrivals.expected
       {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups: [q], etaS: 1, waitedS:
       5}]}], flows: [{group: q, perS: 0.2}], inside: 1, stuck: [], barred: [], overdue: [], at:
       5800}; mode.report.mode = adaptive; mode.report.reason = null; mode.sensorMode = adaptive;
-      conditions.detection = good
+      mode.cycle = slowStreet
   arrivals.expected, flows none, lanes none, sensing loops → green.sensing
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: adaptive}
     current.hold.rule = minimumGreen; current.hold.setsEnd = null; expected = arrivals.expected
       {sensing: loops, stepS: 1, lanes: [], flows: [], inside: 0, stuck: [], barred: [], overdue:
       [], at: 5800}; mode.report.mode = adaptive; mode.report.reason = null; mode.sensorMode =
-      adaptive; conditions.detection = good
+      adaptive; mode.cycle = slowStreet
   orders.changed → stays
   orders.changed, orders x flash → ordered
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: amber,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: flash, reason: override}
     says lamps.show {notAfterMs: 245800, timelines: {}, flash: {lamps: amber, untilMs: 245800}}
     says clock.wake {id: phases:flash, atMs: 35800}
     current = null; lampControl = starting; mode.report.mode = flash; mode.report.reason = override;
-      conditions.lampControl = starting; conditions.orderedLamps = amber; orders = [{intersection:
-      x, order: flash}]
+      orders = [{intersection: x, order: flash}]
   orders.changed, orders x fixed → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    mode.report.reason = override; mode.ignoresSensors = true; conditions.hasFixedOrder = true;
-      orders = [{intersection: x, order: fixed}]
+    says mode.changed {mode: free, reason: override}
+    mode.report.reason = override; mode.ignoresSensors = true; orders = [{intersection: x, order:
+      fixed}]
   wait → green.decided
     says lamps.show of 326 characters, digest 8675c00399171cee
     says clock.wake {id: phases:change, atMs: 17800}
@@ -2001,127 +1142,46 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2', `
 given('a node with fixed-time control; lamps.ready; wait; lamps.shown; wait', `
   in green.undecided
   arrivals.expected → stays
-    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: good, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 5800}; conditions.detection = good
+      [], overdue: [], at: 5800}
   arrivals.expected, flows q 0.2, lanes l q 1 5 → stays
-    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: good, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [q], etaS: 1, waitedS: 5}]}], flows: [{group: q, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 5800}; conditions.detection = good
+      [], overdue: [], at: 5800}
   arrivals.expected, flows q 0.2, inside 1, lanes l q 1 5 → stays
-    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: good, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [q], etaS: 1, waitedS: 5}]}], flows: [{group: q, perS: 0.2}], inside: 1, stuck: [], barred:
-      [], overdue: [], at: 5800}; conditions.detection = good
+      [], overdue: [], at: 5800}
   arrivals.expected, flows none, lanes none, sensing loops → stays
-    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: good, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
     expected = arrivals.expected {sensing: loops, stepS: 1, lanes: [], flows: [], inside: 0, stuck:
-      [], barred: [], overdue: [], at: 5800}; conditions.detection = good
+      [], barred: [], overdue: [], at: 5800}
 `);
 
 given('a node with actuated control; lamps.ready; wait; lamps.shown; wait', `
   in green.undecided
   arrivals.expected → green.sensing
-    says phases.assessed {control: actuated, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: actuated, reason: configured}
     current.hold.rule = minimumGreen; current.hold.setsEnd = null; expected = arrivals.expected
       {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups: [p], etaS: 1, waitedS:
       5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred: [], overdue: [], at:
       5800}; mode.report.mode = actuated; mode.report.reason = configured; mode.sensorMode =
-      actuated; conditions.detection = good; vehicleCallsMs = {p: 800}
+      actuated; vehicleCallsMs = {p: 800}
   arrivals.expected, flows q 0.2, lanes l q 1 5 → green.sensing
-    says phases.assessed {control: actuated, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: actuated, reason: configured}
     current.hold.rule = minimumGreen; current.hold.setsEnd = null; walks = [q]; walkCallsMs.q =
       5800; expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles:
       [{groups: [q], etaS: 1, waitedS: 5}]}], flows: [{group: q, perS: 0.2}], inside: 0, stuck: [],
       barred: [], overdue: [], at: 5800}; mode.report.mode = actuated; mode.report.reason =
-      configured; mode.sensorMode = actuated; conditions.detection = good; vehicleCallsMs = {q: 800}
-`);
-
-given('a node with a fallback cycle; timetable.selected; lamps.ready; wait; timebase.changed, offsetMs 1', `
-  in startUp.asking
-  orders.changed, orders x flash → ordered
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
-    says lamps.show {notAfterMs: 240600, timelines: {}, flash: {lamps: amber, untilMs: 240600}}
-    says clock.wake {id: phases:flash, atMs: 30600}
-    mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps = amber; orders
-      = [{intersection: x, order: flash}]
-`);
-
-given('a node with a fallback cycle; timetable.selected; lamps.ready; wait; lamps.scheduleReported, schedule 600 red -20000 green 20000 amber 23000', `
-  in redClearance
-  arrivals.expected → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
-    says clock.wake {id: phases:change, atMs: -20000}
-    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
-      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 600}; mode.report.mode = adaptive; mode.sensorMode = adaptive;
-      conditions.detection = good
-  wait → green.undecided
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
-    says phases.changed {mode: free, greenS: 40, stage: P}
-    says clock.wake {id: phases:decide, atMs: 19000}
-    current.untilMs = 20000; next = null; lampControl = running; mode.report.reason = noSensors;
-      conditions.lampControl = running
-`);
-
-given('a node with a fallback cycle; timebase.changed; lamps.ready; wait; lamps.scheduleReported, schedule 600 red -20000 green 20000 amber 23000', `
-  in redClearance
-  arrivals.expected → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    says clock.wake {id: phases:change, atMs: -20000}
-    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
-      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 600}; mode.report.mode = adaptive; mode.sensorMode = adaptive;
-      conditions.detection = good
-  wait → green.undecided
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    says phases.changed {mode: free, greenS: 40, stage: P}
-    says clock.wake {id: phases:decide, atMs: 19000}
-    current.untilMs = 20000; next = null; lampControl = running; mode.report.reason = noSensors;
-      conditions.lampControl = running
-`);
-
-given('a node with a fallback cycle; lamps.ready; arrivals.expected, flows q 0.2, lanes l q 1 5; wait; lamps.scheduleReported, schedule 600 red -20000 green 20000 amber 23000', `
-  in redClearance
-  arrivals.expected → stays
-    says clock.wake {id: phases:change, atMs: -20000}
-    expected.lanes = [{lane: l, vehicles: [{groups: [p], etaS: 1, waitedS: 5}]}]; expected.flows =
-      [{group: p, perS: 0.2}]; expected.at = 600
+      configured; mode.sensorMode = actuated; vehicleCallsMs = {q: 800}
 `);
 
 given('a node with a fallback cycle; lamps.ready; wait; lamps.scheduleReported, schedule 600 red -20000 green 20000 amber 23000; arrivals.expected, flows q 0.2, lanes l q 1 5', `
   in redClearance
+  arrivals.expected → stays
+    says clock.wake {id: phases:change, atMs: -20000}
+    expected.lanes = [{lane: l, vehicles: [{groups: [p], etaS: 1, waitedS: 5}]}]; expected.flows =
+      [{group: p, perS: 0.2}]
   arrivals.expected, flows q 0.2, lanes l q 1 5 → stays
     says clock.wake {id: phases:change, atMs: -20000}
 `);
@@ -2133,152 +1193,32 @@ given('a node with a fallback cycle; lamps.ready; wait; lamps.scheduleReported, 
       600, startRule: handover}]; shown = {p: green, q: red}
 `);
 
-given('a node; timetable.selected; lamps.ready; wait; lamps.shown; timebase.changed', `
-  in allRed
-  orders.changed, orders x flash → ordered
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
-    says lamps.show {notAfterMs: 240600, timelines: {}, flash: {lamps: amber, untilMs: 240600}}
-    says clock.wake {id: phases:flash, atMs: 30600}
-    next = null; mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps =
-      amber; orders = [{intersection: x, order: flash}]
-  orders.changed, orders x fixed → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
-    mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
-      fixed}]
-  wait → green.undecided
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
-    says phases.changed {mode: free, greenS: 12, stage: P}
-    says clock.wake {id: phases:decide, atMs: 16800}
-    current = {stage: {id: P, green: [p]}, fromMs: 5800, times: {p: [{lamp: green, fromMs: 5800,
-      untilMs: null, sinceMs: 5800, startRule: startUp}], q: [], r: []}, untilMs: 17800, hold:
-      {rule: fixedTime, setsEnd: true}}; next = null; lampControl = running; mode.report.reason =
-      noSensors; conditions.lampControl = running
-`);
-
-given('a node; timetable.selected; lamps.ready; wait; lamps.shown; wait', `
-  in green.undecided
-  arrivals.expected → green.sensing
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
-    current.hold.rule = minimumGreen; current.hold.setsEnd = null; expected = arrivals.expected
-      {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups: [p], etaS: 1, waitedS:
-      5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred: [], overdue: [], at:
-      5800}; mode.report.mode = adaptive; mode.report.reason = null; mode.sensorMode = adaptive;
-      conditions.detection = good
-`);
-
-given('a node; timetable.selected; lamps.ready; wait; orders.changed, orders x flash; timebase.changed', `
-  in ordered
-  orders.changed → startUp.waiting
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
-    says clock.wake {id: phases:start, atMs: 1200}
-    mode.report.mode = free; mode.report.reason = startUp; conditions.orderedLamps = none; orders =
-      []
-  orders.changed, orders x fixed → startUp.waiting
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
-    says clock.wake {id: phases:start, atMs: 1200}
-    mode.report.mode = free; mode.report.reason = startUp; mode.ignoresSensors = true;
-      conditions.orderedLamps = none; conditions.hasFixedOrder = true; orders = [{intersection: x,
-      order: fixed}]
-`);
-
-given('a node; timebase.changed; lamps.ready; wait; lamps.shown; wait', `
-  in green.undecided
-  arrivals.expected → green.sensing
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    current.hold.rule = minimumGreen; current.hold.setsEnd = null; expected = arrivals.expected
-      {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups: [p], etaS: 1, waitedS:
-      5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred: [], overdue: [], at:
-      5800}; mode.report.mode = adaptive; mode.report.reason = null; mode.sensorMode = adaptive;
-      conditions.detection = good
-`);
-
-given('a node; lamps.ready; arrivals.expected, flows q 0.2, lanes l q 1 5; wait; lamps.shown; wait', `
-  in green.undecided
-  arrivals.expected → green.sensing
-    current.hold.rule = minimumGreen; current.hold.setsEnd = null; expected.lanes = [{lane: l,
-      vehicles: [{groups: [p], etaS: 1, waitedS: 5}]}]; expected.flows = [{group: p, perS: 0.2}];
-      expected.at = 5800
-`);
-
 given('a node; lamps.ready; wait; lamps.shown; wait; arrivals.expected', `
   in green.sensing
-  timetable.selected, plan x → stays; plan = {id: x, cycleS: 6, intersections: []}
-  timebase.changed, source carried → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
-  timebase.changed, local 0 0 → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
-  timebase.changed, isConfirmed false → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
-  timebase.changed, offsetMs 1 → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 1; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
-  timebase.changed, midnightMs 1 → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true; midnightMs = 1; hasTimeBase = true
-  timebase.changed, planOffsetMs 1 → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
-  timekeeper.synced, isOwn false → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true
+  timetable.selected, plan x → stays
+    plan = {id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated: [x],
+      fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}], adjusted: []}
+  timebase.changed, source carried → stays; offsetMs = 0; midnightMs = 0; hasTimeBase = true
+  timebase.changed, local 0 0 → stays; offsetMs = 0; midnightMs = 0; hasTimeBase = true
+  timebase.changed, isConfirmed false → stays; offsetMs = 0; midnightMs = 0; hasTimeBase = true
+  timebase.changed, offsetMs 1 → stays; offsetMs = 1; midnightMs = 0; hasTimeBase = true
+  timebase.changed, midnightMs 1 → stays; offsetMs = 0; midnightMs = 1; hasTimeBase = true
+  timebase.changed, planOffsetMs 1 → stays; offsetMs = 0; midnightMs = 0; hasTimeBase = true
+  timekeeper.synced, isOwn false → stays; offsetMs = 0
   arrivals.lost → green.undecided
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: lost, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    expected = null; hasLostSensors = true; mode.sensorMode = null; mode.report.mode = free;
-      mode.report.reason = sensorsLost; conditions.detection = lost
-  lamps.input, active false → stays
+    says mode.changed {mode: free, reason: sensorsLost}
+    expected = null; hasLostSensors = true; mode.sensorMode = null; mode.cycle = null;
+      mode.report.mode = free; mode.report.reason = sensorsLost
+  lamps.input, input call → stays; walks = [q]; walkCallsMs.q = 5800
   lamps.input, group p → stays
     says clock.wake {id: phases:call, atMs: 5800}
     calls = [{id: local:p, kind: local, group: p, rank: 10, fromMs: 5800, untilMs: null,
       adjustedGreenStartMs: null}]
-  lamps.input, input call → stays; walks = [q]; walkCallsMs.q = 5800
+  lamps.input, active false → stays
+  lamps.input, isInternal false → stays
+    says clock.wake {id: phases:call, atMs: 5800}
+    calls = [{id: local:q, kind: local, group: q, rank: 10, fromMs: 5800, untilMs: null,
+      adjustedGreenStartMs: null}]
   clock.due → stays
   clock.due, atMs 1 → stays
   phases.ask, from c → stays
@@ -2306,19 +1246,11 @@ given('a node; lamps.ready; wait; lamps.shown; wait; arrivals.expected', `
   lamps.scheduleReported, schedule 600 red -20000 green -10000 amber -7000 → stays
   lamps.scheduleReported, schedule 600 red -20000 green -10000 amber -7000 (2) → stays
   replica.committed → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.hasPlan = true
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}
   replica.restored → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.hasPlan = true
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}
   replica.committed, command preempt.call fire, index 5 → stays
     says clock.wake {id: phases:call, atMs: 5800}
     calls = [{id: fire, kind: district, group: p, rank: 20, fromMs: 5800, untilMs: 35800,
@@ -2355,13 +1287,9 @@ given('a node; lamps.ready; wait; lamps.shown; wait; arrivals.expected', `
     expected.sensing = loops; expected.lanes = []; expected.flows = []
   orders.changed → stays
   orders.changed, orders x fixed → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: true, call: none, isCallServed: false, detection: good, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation:
-      false}
-    mode.sensorMode = null; mode.report.mode = free; mode.report.reason = override;
-      mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x,
-      order: fixed}]
+    says mode.changed {mode: free, reason: override}
+    mode.sensorMode = null; mode.cycle = null; mode.report.mode = free; mode.report.reason =
+      override; mode.ignoresSensors = true; orders = [{intersection: x, order: fixed}]
   wait → green.decided
     says lamps.show of 326 characters, digest 8675c00399171cee
     says clock.wake {id: phases:change, atMs: 17800}
@@ -2370,55 +1298,26 @@ given('a node; lamps.ready; wait; lamps.shown; wait; arrivals.expected', `
 
 given('a node; lamps.ready; wait; lamps.shown; wait × 2', `
   in green.decided
-  timetable.selected, plan x → stays; plan = {id: x, cycleS: 6, intersections: []}
-  timebase.changed, source carried → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
-  timebase.changed, local 0 0 → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
-  timebase.changed, isConfirmed false → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
-  timebase.changed, offsetMs 1 → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 1; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
-  timebase.changed, midnightMs 1 → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true; midnightMs = 1; hasTimeBase = true
-  timebase.changed, planOffsetMs 1 → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
-  timekeeper.synced, isOwn false → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true
-  lamps.input, active false → stays
+  timetable.selected, plan x → stays
+    plan = {id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated: [x],
+      fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}], adjusted: []}
+  timebase.changed, source carried → stays; offsetMs = 0; midnightMs = 0; hasTimeBase = true
+  timebase.changed, local 0 0 → stays; offsetMs = 0; midnightMs = 0; hasTimeBase = true
+  timebase.changed, isConfirmed false → stays; offsetMs = 0; midnightMs = 0; hasTimeBase = true
+  timebase.changed, offsetMs 1 → stays; offsetMs = 1; midnightMs = 0; hasTimeBase = true
+  timebase.changed, midnightMs 1 → stays; offsetMs = 0; midnightMs = 1; hasTimeBase = true
+  timebase.changed, planOffsetMs 1 → stays; offsetMs = 0; midnightMs = 0; hasTimeBase = true
+  timekeeper.synced, isOwn false → stays; offsetMs = 0
+  lamps.input, input call → stays; walks = [q]; walkCallsMs.q = 16800
   lamps.input, group p → stays
     says clock.wake {id: phases:call, atMs: 16800}
     calls = [{id: local:p, kind: local, group: p, rank: 10, fromMs: 16800, untilMs: null,
       adjustedGreenStartMs: null}]
-  lamps.input, input call → stays; walks = [q]; walkCallsMs.q = 16800
+  lamps.input, active false → stays
+  lamps.input, isInternal false → stays
+    says clock.wake {id: phases:call, atMs: 16800}
+    calls = [{id: local:q, kind: local, group: q, rank: 10, fromMs: 16800, untilMs: null,
+      adjustedGreenStartMs: null}]
   clock.due → stays
   clock.due, atMs 1 → stays
   phases.ask, from c → stays
@@ -2446,21 +1345,13 @@ given('a node; lamps.ready; wait; lamps.shown; wait × 2', `
   lamps.scheduleReported, schedule 600 red -20000 green -10000 amber -7000 → stays
   lamps.scheduleReported, schedule 600 red -20000 green -10000 amber -7000 (2) → stays
   replica.committed → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: fixed, reason: noSensors}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = fixed;
-      conditions.hasPlan = true
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = fixed
   replica.restored → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: fixed, reason: noSensors}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = fixed;
-      conditions.hasPlan = true
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = fixed
   replica.committed, command preempt.call fire, index 5 → stays
     says clock.wake {id: phases:call, atMs: 16800}
     calls = [{id: fire, kind: district, group: p, rank: 20, fromMs: 16800, untilMs: 46800,
@@ -2487,77 +1378,51 @@ given('a node; lamps.ready; wait; lamps.shown; wait × 2', `
     calls = [{id: bus, kind: transit, group: q, rank: 100, fromMs: 16800, untilMs: 36800,
       adjustedGreenStartMs: null}]
   arrivals.expected → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: adaptive}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
       [], overdue: [], at: 16800}; mode.report.mode = adaptive; mode.report.reason = null;
-      mode.sensorMode = adaptive; conditions.detection = good
+      mode.sensorMode = adaptive; mode.cycle = slowStreet
   arrivals.expected, flows q 0.2, lanes l q 1 5 → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: adaptive}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [q], etaS: 1, waitedS: 5}]}], flows: [{group: q, perS: 0.2}], inside: 0, stuck: [], barred:
       [], overdue: [], at: 16800}; mode.report.mode = adaptive; mode.report.reason = null;
-      mode.sensorMode = adaptive; conditions.detection = good
+      mode.sensorMode = adaptive; mode.cycle = slowStreet
   arrivals.expected, flows q 0.2, inside 1, lanes l q 1 5 → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: adaptive}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [q], etaS: 1, waitedS: 5}]}], flows: [{group: q, perS: 0.2}], inside: 1, stuck: [], barred:
       [], overdue: [], at: 16800}; mode.report.mode = adaptive; mode.report.reason = null;
-      mode.sensorMode = adaptive; conditions.detection = good
+      mode.sensorMode = adaptive; mode.cycle = slowStreet
   arrivals.expected, flows none, lanes none, sensing loops → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: adaptive}
     expected = arrivals.expected {sensing: loops, stepS: 1, lanes: [], flows: [], inside: 0, stuck:
       [], barred: [], overdue: [], at: 16800}; mode.report.mode = adaptive; mode.report.reason =
-      null; mode.sensorMode = adaptive; conditions.detection = good
+      null; mode.sensorMode = adaptive; mode.cycle = slowStreet
   orders.changed → stays
   orders.changed, orders x flash → ordered
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: amber,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: flash, reason: override}
     says lamps.show {notAfterMs: 256800, timelines: {}, flash: {lamps: amber, untilMs: 256800}}
     says clock.wake {id: phases:flash, atMs: 46800}
     current = null; next = null; lampControl = starting; mode.report.mode = flash;
-      mode.report.reason = override; conditions.lampControl = starting; conditions.orderedLamps =
-      amber; orders = [{intersection: x, order: flash}]
+      mode.report.reason = override; orders = [{intersection: x, order: flash}]
   orders.changed, orders x fixed → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    mode.report.reason = override; mode.ignoresSensors = true; conditions.hasFixedOrder = true;
-      orders = [{intersection: x, order: fixed}]
+    says mode.changed {mode: free, reason: override}
+    mode.report.reason = override; mode.ignoresSensors = true; orders = [{intersection: x, order:
+      fixed}]
   wait → amber; says clock.wake {id: phases:change, atMs: 20800}
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red', `
   in green.undecided
   arrivals.expected → green.sensing
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: adaptive}
     current.hold.rule = minimumGreen; current.hold.setsEnd = null; expected = arrivals.expected
       {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups: [p], etaS: 1, waitedS:
       5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred: [], overdue: [], at:
       5800}; mode.report.mode = adaptive; mode.report.reason = null; mode.sensorMode = adaptive;
-      conditions.detection = good
+      mode.cycle = slowStreet
   wait → green.decided
     says lamps.show of 326 characters, digest 8675c00399171cee
     says clock.wake {id: phases:change, atMs: 17800}
@@ -2575,24 +1440,6 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; stall 2000',
       7800, startRule: startUp}]; shown.p = green
 `);
 
-given('a node with fixed-time control; timebase.changed; lamps.ready; wait; lamps.shown; wait', `
-  in green.undecided
-  arrivals.expected → stays
-    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: good, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation: false}
-    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
-      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 5800}; conditions.detection = good
-`);
-
-given('a node with fixed-time control; lamps.ready; arrivals.expected, flows q 0.2, lanes l q 1 5; wait; lamps.shown; wait', `
-  in green.undecided
-  arrivals.expected → stays
-    expected.lanes = [{lane: l, vehicles: [{groups: [p], etaS: 1, waitedS: 5}]}]; expected.flows =
-      [{group: p, perS: 0.2}]; expected.at = 5800
-`);
-
 given('a node with fixed-time control; lamps.ready; wait; lamps.shown; wait; arrivals.expected', `
   in green.undecided
   arrivals.expected → stays
@@ -2602,41 +1449,14 @@ given('a node with actuated control; timetable.selected; lamps.ready; wait; time
   in dark
   lamps.lost → stays
   lamps.ready → startUp.waiting
-    says phases.assessed {control: actuated, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: free, reason: startUp}
     says clock.wake {id: phases:start, atMs: 1200}
-    connectedMs = 600; lampControl = starting; mode.report.reason = startUp; conditions.lampControl
-      = starting
+    connectedMs = 600; lampControl = starting; mode.report.reason = startUp
 `);
 
 given('a node with actuated control; timetable.selected; lamps.ready; wait; timebase.changed, midnightMs 1; lamps.refused', `
   in startUp.waiting
   lamps.refused → stays; says clock.wake {id: phases:start, atMs: 1200}
-`);
-
-given('a node with actuated control; timebase.changed, offsetMs 1; lamps.ready; wait; orders.changed, orders x flash; lamps.lost', `
-  in dark
-  lamps.ready → startUp.waiting
-    says phases.assessed {control: actuated, lampControl: starting, orderedLamps: amber,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    says clock.wake {id: phases:start, atMs: 1200}
-    connectedMs = 600; lampControl = starting; conditions.lampControl = starting
-`);
-
-given('a node with actuated control; timebase.changed, offsetMs 1; lamps.ready; wait; orders.changed, orders x flash; lamps.refused', `
-  in startUp.waiting
-  wait → ordered
-    says phases.assessed {control: actuated, lampControl: starting, orderedLamps: amber,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    says lamps.show {notAfterMs: 241200, timelines: {}, flash: {lamps: amber, untilMs: 241200}}
-    says clock.wake {id: phases:flash, atMs: 31200}
-    lampControl = starting; conditions.lampControl = starting
 `);
 
 given('a node with actuated control; lamps.ready; wait; lamps.shown; wait; arrivals.expected', `
@@ -2649,94 +1469,28 @@ given('a node with actuated control; lamps.ready; wait; lamps.shown; wait; arriv
     expected.sensing = loops; expected.lanes = []; expected.flows = []; vehicleCallsMs.p = null
 `);
 
-given('a node with a fallback cycle; timetable.selected; lamps.ready; wait; lamps.scheduleReported, schedule 600 red -20000 green 20000 amber 23000; timebase.changed, midnightMs 1', `
-  in redClearance
-  arrivals.expected → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
-    says clock.wake {id: phases:change, atMs: -20000}
-    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
-      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 600}; mode.report.mode = adaptive; mode.sensorMode = adaptive;
-      conditions.detection = good
-  wait → green.undecided
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
-    says phases.changed {mode: free, greenS: 40, stage: P}
-    says clock.wake {id: phases:decide, atMs: 19000}
-    current.untilMs = 20000; next = null; lampControl = running; mode.report.reason = noSensors;
-      conditions.lampControl = running
-`);
-
-given('a node; timetable.selected; lamps.ready; wait; lamps.shown; wait; timebase.changed, offsetMs 1', `
-  in green.undecided
-  arrivals.expected → green.sensing
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
-    current.hold.rule = minimumGreen; current.hold.setsEnd = null; expected = arrivals.expected
-      {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups: [p], etaS: 1, waitedS:
-      5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred: [], overdue: [], at:
-      5800}; mode.report.mode = adaptive; mode.report.reason = null; mode.sensorMode = adaptive;
-      conditions.detection = good
-`);
-
-given('a node; timetable.selected; lamps.ready; wait; lamps.shown; wait; arrivals.expected', `
-  in green.sensing
-  arrivals.lost → green.undecided
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: lost, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
-    expected = null; hasLostSensors = true; mode.sensorMode = null; mode.report.mode = free;
-      mode.report.reason = sensorsLost; conditions.detection = lost
-`);
-
-given('a node; timebase.changed; lamps.ready; wait; lamps.shown; wait; arrivals.expected, flows q 0.2, lanes l q 1 5', `
-  in green.sensing
-  arrivals.lost → green.undecided
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: lost, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    expected = null; hasLostSensors = true; mode.sensorMode = null; mode.report.mode = free;
-      mode.report.reason = sensorsLost; conditions.detection = lost
-`);
-
 given('a node; lamps.ready; wait; lamps.shown; wait × 3', `
   in amber
   clock.due → stays
   clock.due, atMs 1 → stays
   arrivals.expected → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: adaptive}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
       [], overdue: [], at: 17800}; mode.report.mode = adaptive; mode.report.reason = null;
-      mode.sensorMode = adaptive; conditions.detection = good
+      mode.sensorMode = adaptive; mode.cycle = slowStreet
   wait → redClearance; says clock.wake {id: phases:change, atMs: 22800}
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; replica.committed, command preempt.call fire, index 5', `
   in green.undecided
   wait → green.held
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
-      false, keepsActuation: false}
+    says mode.changed {mode: preempted, reason: preemption}
     says clock.wake {id: phases:call, atMs: 35800}
     says clock.wake {id: phases:decide, atMs: 16800}
     current.hold.rule = preemptionHold; current.call = fire; current.reportedMs = 5800; preemption =
       {id: fire, kind: district, group: p, rank: 20, fromMs: 5800, untilMs: 35800,
-      adjustedGreenStartMs: null}; mode.report.mode = preempted; mode.report.reason = preemption;
-      conditions.call = preemption; conditions.isCallServed = true
+      adjustedGreenStartMs: null}; mode.report.mode = preempted; mode.report.reason = preemption
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; replica.committed, command priority.call bus, index 6', `
@@ -2793,98 +1547,46 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; orders.changed, orders x stage Q', `
   in green.undecided
   wait → green.decided
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: manual, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: free, reason: override}
     says lamps.show of 326 characters, digest 6d8068a9ba50af3f
     says clock.wake {id: phases:change, atMs: 11000}
     current.untilMs = 11000; next = 351 characters, digest 32be05835204dadc; preemption = {id:
       manual:Q, kind: manual, group: q, stage: Q, rank: 100, fromMs: 5800, untilMs: null,
-      adjustedGreenStartMs: null}; mode.report.reason = override; conditions.call = manual
+      adjustedGreenStartMs: null}; mode.report.reason = override
 `);
 
 given('a node with fixed-time control; lamps.ready; wait; lamps.shown; wait × 3', `
   in amber
   arrivals.expected → stays
-    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: good, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 17800}; conditions.detection = good
-`);
-
-given('a node with actuated control; lamps.ready; wait; lamps.shown; wait; arrivals.expected; wait', `
-  in green.decided
-  arrivals.expected, flows q 0.2, lanes l q 1 5 → stays
-    walks = [q]; walkCallsMs.q = 16800; expected.lanes = [{lane: l, vehicles: [{groups: [q], etaS:
-      1, waitedS: 5}]}]; expected.flows = [{group: q, perS: 0.2}]; expected.at = 16800;
-      vehicleCallsMs.p = null; vehicleCallsMs.q = 15800
-  arrivals.expected, flows none, lanes none, sensing loops → stays
-    expected.sensing = loops; expected.lanes = []; expected.flows = []; expected.at = 16800;
-      vehicleCallsMs.p = null
+      [], overdue: [], at: 17800}
 `);
 
 given('a node with actuated control; lamps.ready; wait; lamps.shown; wait × 3', `
   in amber
   arrivals.expected → stays
-    says phases.assessed {control: actuated, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: actuated, reason: configured}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
       [], overdue: [], at: 17800}; mode.report.mode = actuated; mode.report.reason = configured;
-      mode.sensorMode = actuated; conditions.detection = good; vehicleCallsMs = {p: 12800}
+      mode.sensorMode = actuated; vehicleCallsMs = {p: 12800}
   arrivals.expected, flows q 0.2, lanes l q 1 5 → stays
-    says phases.assessed {control: actuated, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: actuated, reason: configured}
     walks = [q]; walkCallsMs.q = 17800; expected = arrivals.expected {sensing: vehicles, stepS: 1,
       lanes: [{lane: l, vehicles: [{groups: [q], etaS: 1, waitedS: 5}]}], flows: [{group: q, perS:
       0.2}], inside: 0, stuck: [], barred: [], overdue: [], at: 17800}; mode.report.mode = actuated;
-      mode.report.reason = configured; mode.sensorMode = actuated; conditions.detection = good;
-      vehicleCallsMs = {q: 12800}
+      mode.report.reason = configured; mode.sensorMode = actuated; vehicleCallsMs = {q: 12800}
 `);
 
-given('a node; timetable.selected; lamps.ready; wait; lamps.shown; wait × 3', `
+given('a node; lamps.ready; wait; lamps.shown; wait × 3; timekeeper.synced', `
+  in amber
+  timebase.changed, no midnightMs → stays; hasTimeBase = true
+`);
+
+given('a node; lamps.ready; wait; lamps.shown; wait × 3; arrivals.expected', `
   in amber
   arrivals.expected → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
-    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
-      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 17800}; mode.report.mode = adaptive; mode.report.reason = null;
-      mode.sensorMode = adaptive; conditions.detection = good
-`);
-
-given('a node; timebase.changed; lamps.ready; wait; lamps.shown; wait × 3', `
-  in amber
-  arrivals.expected → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
-      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 17800}; mode.report.mode = adaptive; mode.report.reason = null;
-      mode.sensorMode = adaptive; conditions.detection = good
-`);
-
-given('a node; lamps.ready; arrivals.expected, flows q 0.2, lanes l q 1 5; wait; lamps.shown; wait × 3', `
-  in amber
-  arrivals.expected → stays
-    expected.lanes = [{lane: l, vehicles: [{groups: [p], etaS: 1, waitedS: 5}]}]; expected.flows =
-      [{group: p, perS: 0.2}]; expected.at = 17800
-`);
-
-given('a node; lamps.ready; wait; lamps.shown; wait × 3; arrivals.expected, flows q 0.2, lanes l q 1 5', `
-  in amber
-  arrivals.expected, flows q 0.2, lanes l q 1 5 → stays
 `);
 
 given('a node; lamps.ready; wait; lamps.shown; wait × 4', `
@@ -2900,97 +1602,28 @@ given('a node; lamps.ready; wait; lamps.shown; wait × 4', `
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; replica.committed, command preempt.call fire, index 5; wait', `
   in green.held
-  timetable.selected → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable:
-      false, keepsActuation: false, runsFree: true}
+  timetable.selected, plan x → stays
     plan = {id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated: [x],
-      fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}]}; conditions.hasPlan =
-      true; conditions.runsFree = true
-  timetable.selected, plan x → stays; plan = {id: x, cycleS: 6, intersections: []}
-  timebase.changed → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable:
-      false, keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
-  timebase.changed, source carried → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable:
-      false, keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
-  timebase.changed, local 0 0 → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable:
-      false, keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
-  timebase.changed, isConfirmed false → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable:
-      false, keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
-  timebase.changed, offsetMs 1 → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable:
-      false, keepsActuation: false}
-    offsetMs = 1; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
-  timebase.changed, midnightMs 1 → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable:
-      false, keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true; midnightMs = 1; hasTimeBase = true
-  timebase.changed, planOffsetMs 1 → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable:
-      false, keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
-  timekeeper.synced → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable:
-      false, keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true
-  timekeeper.synced, isOwn false → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable:
-      false, keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true
-  arrivals.lost → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: lost, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    hasLostSensors = true; conditions.detection = lost
-  lamps.input, active false → stays
+      fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}], adjusted: []}
+  timebase.changed, source carried → stays; offsetMs = 0; midnightMs = 0; hasTimeBase = true
+  timebase.changed, local 0 0 → stays; offsetMs = 0; midnightMs = 0; hasTimeBase = true
+  timebase.changed, isConfirmed false → stays; offsetMs = 0; midnightMs = 0; hasTimeBase = true
+  timebase.changed, offsetMs 1 → stays; offsetMs = 1; midnightMs = 0; hasTimeBase = true
+  timebase.changed, midnightMs 1 → stays; offsetMs = 0; midnightMs = 1; hasTimeBase = true
+  timebase.changed, planOffsetMs 1 → stays; offsetMs = 0; midnightMs = 0; hasTimeBase = true
+  timekeeper.synced, isOwn false → stays; offsetMs = 0
+  lamps.input, input call → stays; walks = [q]; walkCallsMs.q = 5800
   lamps.input, group p → stays
     says clock.wake {id: phases:call, atMs: 5800}
     calls = [{id: local:p, kind: local, group: p, rank: 10, fromMs: 5800, untilMs: null,
       adjustedGreenStartMs: null}, {id: fire, kind: district, group: p, rank: 20, fromMs: 5800,
       untilMs: 35800, adjustedGreenStartMs: null}]
-  lamps.input, input call → stays; walks = [q]; walkCallsMs.q = 5800
-  lamps.lost → dark
-    says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
-      false, call: preemption, isCallServed: true, detection: absent, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation:
-      false}
-    lampControl = lost; mode.report.mode = free; mode.report.reason = lampDriverLost;
-      conditions.lampControl = lost
-  lamps.refused → startUp.waiting
-    says phases.assessed {control: adaptive, lampControl: rejected, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
-      false, keepsActuation: false}
-    says clock.wake {id: phases:start, atMs: 6400}
-    lampControl = rejected; mode.report.mode = free; mode.report.reason = commandRejected;
-      conditions.lampControl = rejected
+  lamps.input, active false → stays
+  lamps.input, isInternal false → stays
+    says clock.wake {id: phases:call, atMs: 5800}
+    calls = [{id: local:q, kind: local, group: q, rank: 10, fromMs: 5800, untilMs: null,
+      adjustedGreenStartMs: null}, {id: fire, kind: district, group: p, rank: 20, fromMs: 5800,
+      untilMs: 35800, adjustedGreenStartMs: null}]
   clock.due → stays
   clock.due, atMs 1 → stays
   phases.ask, from c → stays
@@ -3009,14 +1642,6 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: preempted, reason: preemption, stage: P}}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 10800}]
-  node.stopping → stopped
-    says lamps.leave
-    says phases.assessed {control: adaptive, lampControl: released, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
-      false, keepsActuation: false}
-    lampControl = released; mode.report.mode = free; mode.report.reason = stopping;
-      conditions.lampControl = released
   lamps.ready, canOverride false → stays
   lamps.shown → stays; shown.p = red
   lamps.shown, lamps green red → stays
@@ -3026,20 +1651,12 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   lamps.scheduleReported, schedule 600 red -20000 green -10000 amber -7000 → stays
   lamps.scheduleReported, schedule 600 red -20000 green -10000 amber -7000 (2) → stays
   replica.committed → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable:
-      false, keepsActuation: false}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.hasPlan = true
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}
   replica.restored → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable:
-      false, keepsActuation: false}
     says clock.wake {id: phases:call, atMs: 5800}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; calls = []; conditions.hasPlan = true
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; calls = []
   replica.committed, command preempt.call fire, index 5 → stays
     says clock.wake {id: phases:call, atMs: 5800}
     calls = [{id: fire, kind: district, group: p, rank: 20, fromMs: 5800, untilMs: 35800, renewedMs:
@@ -3070,59 +1687,23 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       adjustedGreenStartMs: null}, {id: bus, kind: transit, group: q, rank: 100, fromMs: 5800,
       untilMs: 25800, adjustedGreenStartMs: null}]
   arrivals.expected → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 5800}; mode.sensorMode = adaptive; conditions.detection = good
+      [], overdue: [], at: 5800}; mode.sensorMode = adaptive; mode.cycle = slowStreet
   arrivals.expected, flows q 0.2, lanes l q 1 5 → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [q], etaS: 1, waitedS: 5}]}], flows: [{group: q, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 5800}; mode.sensorMode = adaptive; conditions.detection = good
+      [], overdue: [], at: 5800}; mode.sensorMode = adaptive; mode.cycle = slowStreet
   arrivals.expected, flows q 0.2, inside 1, lanes l q 1 5 → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [q], etaS: 1, waitedS: 5}]}], flows: [{group: q, perS: 0.2}], inside: 1, stuck: [], barred:
-      [], overdue: [], at: 5800}; mode.sensorMode = adaptive; conditions.detection = good
+      [], overdue: [], at: 5800}; mode.sensorMode = adaptive; mode.cycle = slowStreet
   arrivals.expected, flows none, lanes none, sensing loops → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
     expected = arrivals.expected {sensing: loops, stepS: 1, lanes: [], flows: [], inside: 0, stuck:
-      [], barred: [], overdue: [], at: 5800}; mode.sensorMode = adaptive; conditions.detection =
-      good
+      [], barred: [], overdue: [], at: 5800}; mode.sensorMode = adaptive; mode.cycle = slowStreet
   orders.changed → stays
-  orders.changed, orders x flash → ordered
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: amber,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
-      false, keepsActuation: false}
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
-      hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
-      false, keepsActuation: false}
-    says lamps.show {notAfterMs: 245800, timelines: {}, flash: {lamps: amber, untilMs: 245800}}
-    says clock.wake {id: phases:flash, atMs: 35800}
-    current = null; lampControl = starting; mode.report.mode = flash; mode.report.reason = override;
-      conditions.lampControl = starting; conditions.orderedLamps = amber; conditions.isCallServed =
-      false; orders = [{intersection: x, order: flash}]
   orders.changed, orders x fixed → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: true, call: preemption, isCallServed: true, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
-      fixed}]
+    mode.ignoresSensors = true; orders = [{intersection: x, order: fixed}]
   wait → stays
     says lamps.show {timelines: {p: [{lamp: red, untilMs: 5800}, {lamp: green, untilMs: 19800},
       {lamp: amber, untilMs: 22800}, {lamp: red, untilMs: 27800}], q: [{lamp: red, untilMs: 27800}],
@@ -3134,132 +1715,69 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; replica.committed, command preempt.call fire, index 5', `
   in green.sensing
   timetable.selected → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
+    says mode.changed {mode: preempted, reason: preemption}
     plan = {id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated: [x],
-      fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}]}; mode.report.mode =
-      preempted; mode.report.reason = preemption; conditions.call = preemption;
-      conditions.isCallServed = true; conditions.hasPlan = true; conditions.runsFree = true
-  timetable.selected, plan x → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    plan = {id: x, cycleS: 6, intersections: []}; mode.report.mode = preempted; mode.report.reason =
-      preemption; conditions.call = preemption; conditions.isCallServed = true
+      fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}], adjusted: [x]};
+      mode.report.mode = preempted; mode.report.reason = preemption
   timebase.changed → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; mode.report.mode = preempted; mode.report.reason = preemption; conditions.call =
-      preemption; conditions.isCallServed = true; conditions.isSynced = true; midnightMs = 0;
+    says mode.changed {mode: preempted, reason: preemption}
+    offsetMs = 0; mode.report.mode = preempted; mode.report.reason = preemption; midnightMs = 0;
       hasTimeBase = true
   timebase.changed, no offsetMs → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    mode.report.mode = preempted; mode.report.reason = preemption; conditions.call = preemption;
-      conditions.isCallServed = true; midnightMs = 0; hasTimeBase = true
+    says mode.changed {mode: preempted, reason: preemption}
+    mode.report.mode = preempted; mode.report.reason = preemption; midnightMs = 0; hasTimeBase =
+      true
   timebase.changed, no midnightMs → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; mode.report.mode = preempted; mode.report.reason = preemption; conditions.call =
-      preemption; conditions.isCallServed = true; conditions.isSynced = true; hasTimeBase = true
+    says mode.changed {mode: preempted, reason: preemption}
+    offsetMs = 0; mode.report.mode = preempted; mode.report.reason = preemption; hasTimeBase = true
   timekeeper.synced → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; mode.report.mode = preempted; mode.report.reason = preemption; conditions.call =
-      preemption; conditions.isCallServed = true; conditions.isSynced = true
-  arrivals.lost → green.undecided
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: lost, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    expected = null; hasLostSensors = true; mode.sensorMode = null; mode.report.mode = preempted;
-      mode.report.reason = preemption; conditions.call = preemption; conditions.isCallServed = true;
-      conditions.detection = lost
+    says mode.changed {mode: preempted, reason: preemption}
+    offsetMs = 0; mode.report.mode = preempted; mode.report.reason = preemption
   replica.restored → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: preempted, reason: preemption}
     says clock.wake {id: phases:call, atMs: 5800}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
       15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; calls = []; mode.report.mode =
-      preempted; mode.report.reason = preemption; conditions.call = preemption;
-      conditions.isCallServed = true; conditions.hasPlan = true
+      preempted; mode.report.reason = preemption
   arrivals.expected → green.undecided
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    mode.report.mode = preempted; mode.report.reason = preemption; conditions.call = preemption;
-      conditions.isCallServed = true
+    says mode.changed {mode: preempted, reason: preemption}
+    mode.report.mode = preempted; mode.report.reason = preemption
   arrivals.expected, flows q 0.2, lanes l q 1 5 → green.undecided
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: preempted, reason: preemption}
     expected.lanes = [{lane: l, vehicles: [{groups: [q], etaS: 1, waitedS: 5}]}]; expected.flows =
-      [{group: q, perS: 0.2}]; mode.report.mode = preempted; mode.report.reason = preemption;
-      conditions.call = preemption; conditions.isCallServed = true
+      [{group: q, perS: 0.2}]; mode.report.mode = preempted; mode.report.reason = preemption
   arrivals.expected, flows q 0.2, inside 1, lanes l q 1 5 → green.undecided
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: preempted, reason: preemption}
     expected.lanes = [{lane: l, vehicles: [{groups: [q], etaS: 1, waitedS: 5}]}]; expected.flows =
       [{group: q, perS: 0.2}]; expected.inside = 1; mode.report.mode = preempted; mode.report.reason
-      = preemption; conditions.call = preemption; conditions.isCallServed = true
+      = preemption
   arrivals.expected, flows none, lanes none, sensing loops → green.undecided
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: preempted, reason: preemption}
     expected.sensing = loops; expected.lanes = []; expected.flows = []; mode.report.mode =
-      preempted; mode.report.reason = preemption; conditions.call = preemption;
-      conditions.isCallServed = true
+      preempted; mode.report.reason = preemption
   orders.changed → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    mode.report.mode = preempted; mode.report.reason = preemption; conditions.call = preemption;
-      conditions.isCallServed = true
+    says mode.changed {mode: preempted, reason: preemption}
+    mode.report.mode = preempted; mode.report.reason = preemption
   wait → green.held
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: preempted, reason: preemption}
     says clock.wake {id: phases:call, atMs: 35800}
     says clock.wake {id: phases:decide, atMs: 16800}
     current.hold.rule = preemptionHold; current.hold.setsEnd = true; current.call = fire;
       current.reportedMs = 5800; preemption = {id: fire, kind: district, group: p, rank: 20, fromMs:
       5800, untilMs: 35800, adjustedGreenStartMs: null}; mode.report.mode = preempted;
-      mode.report.reason = preemption; conditions.call = preemption; conditions.isCallServed = true
+      mode.report.reason = preemption
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; replica.committed, command preempt.call fire, index 5 (2)', `
   in green.sensing
   wait → green.decided
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: adaptive, reason: preemption}
     says clock.wake {id: phases:call, atMs: 35800}
     says lamps.show of 326 characters, digest 6d8068a9ba50af3f
     says clock.wake {id: phases:change, atMs: 11000}
     current.untilMs = 11000; next = 349 characters, digest fd846f0e04567068; preemption = {id: fire,
       kind: district, group: q, rank: 20, fromMs: 5800, untilMs: 35800, adjustedGreenStartMs: null};
-      mode.report.reason = preemption; conditions.call = preemption
+      mode.report.reason = preemption
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; replica.committed, command priority.call bus, index 6', `
@@ -3274,10 +1792,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; wait; replica.committed, command preempt.call fire, index 5', `
   in green.decided
   wait → green.held
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
-      false, keepsActuation: false}
+    says mode.changed {mode: preempted, reason: preemption}
     says clock.wake {id: phases:call, atMs: 46800}
     says lamps.show {timelines: {p: [{lamp: red, untilMs: 5800}, {lamp: green, untilMs: 19800},
       {lamp: amber, untilMs: 22800}, {lamp: red, untilMs: 27800}], q: [{lamp: red, untilMs: 27800}],
@@ -3286,8 +1801,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
     current.untilMs = 19800; current.hold.rule = preemptionHold; current.call = fire;
       current.reportedMs = 16800; next = null; preemption = {id: fire, kind: district, group: p,
       rank: 20, fromMs: 16800, untilMs: 46800, adjustedGreenStartMs: null}; mode.report.mode =
-      preempted; mode.report.reason = preemption; conditions.call = preemption;
-      conditions.isCallServed = true
+      preempted; mode.report.reason = preemption
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; stall 5100', `
@@ -3302,33 +1816,8 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; wait; replica.committed, command preempt.call fire, index 5 (3)', `
   in green.decided
-  timebase.changed, no offsetMs → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
-      false, keepsActuation: false}
-    mode.report.reason = preemption; conditions.call = preemption; midnightMs = 0; hasTimeBase =
-      true
-  replica.restored → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable:
-      false, keepsActuation: false}
-    says clock.wake {id: phases:call, atMs: 16800}
-    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; calls = []; mode.report.mode = fixed;
-      mode.report.reason = preemption; conditions.call = preemption; conditions.hasPlan = true
-  orders.changed → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
-      false, keepsActuation: false}
-    mode.report.reason = preemption; conditions.call = preemption
   wait → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
-      false, keepsActuation: false}
+    says mode.changed {mode: free, reason: preemption}
     says clock.wake {id: phases:call, atMs: 46800}
     says lamps.show of 326 characters, digest 18e9ec7f97a85c19
     says clock.wake {id: phases:change, atMs: 17000}
@@ -3338,7 +1827,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       fromMs: 22000, untilMs: null, sinceMs: 22000, startRule: preemption}]; next.untilMs = 27200;
       next.hold.rule = preemptionHold; next.call = fire; preemption = {id: fire, kind: district,
       group: r, rank: 20, fromMs: 16800, untilMs: 46800, adjustedGreenStartMs: null};
-      mode.report.reason = preemption; conditions.call = preemption
+      mode.report.reason = preemption
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; wait × 2', `
@@ -3357,10 +1846,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; phases.ask, no alarmChanges, forMs 60000, no omitsHistory, n; replica.committed, command preempt.call fire, index 5', `
   in green.undecided
   wait → green.held
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
-      false, keepsActuation: false}
+    says mode.changed {mode: preempted, reason: preemption}
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: preempted, reason: preemption, stage: P}}
     says clock.wake {id: phases:call, atMs: 35800}
@@ -3369,338 +1855,98 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
     says clock.wake {id: phases:decide, atMs: 16800}
     current.hold.rule = preemptionHold; current.call = fire; current.reportedMs = 5800; preemption =
       {id: fire, kind: district, group: p, rank: 20, fromMs: 5800, untilMs: 35800,
-      adjustedGreenStartMs: null}; mode.report.mode = preempted; mode.report.reason = preemption;
-      conditions.call = preemption; conditions.isCallServed = true
+      adjustedGreenStartMs: null}; mode.report.mode = preempted; mode.report.reason = preemption
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; orders.changed, orders x dark; wait', `
   in ordered
   orders.changed, orders x flash → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: flash, reason: override}
     says lamps.show {notAfterMs: 256800, timelines: {}, flash: {lamps: amber, untilMs: 256800}}
     says clock.wake {id: phases:flash, atMs: 46800}
-    mode.report.mode = flash; conditions.orderedLamps = amber; orders = [{intersection: x, order:
-      flash}]
+    mode.report.mode = flash; orders = [{intersection: x, order: flash}]
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; orders.changed, orders x stage Q; wait', `
   in green.decided
   orders.changed, orders x flash → ordered
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: amber,
-      hasFixedOrder: false, call: manual, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: flash, reason: override}
     says clock.wake {id: phases:call, atMs: 5800}
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
     says lamps.show {notAfterMs: 245800, timelines: {}, flash: {lamps: amber, untilMs: 245800}}
     says clock.wake {id: phases:flash, atMs: 35800}
     current = null; next = null; calls = []; lampControl = starting; mode.report.mode = flash;
-      conditions.lampControl = starting; conditions.orderedLamps = amber; conditions.call = none;
       orders = [{intersection: x, order: flash}]
   orders.changed, orders x fixed → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: true, call: manual, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
     says clock.wake {id: phases:call, atMs: 5800}
-    calls = []; mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders =
-      [{intersection: x, order: fixed}]
-`);
-
-given('a node with fixed-time control; lamps.ready; wait; lamps.shown; wait × 4', `
-  in redClearance
-  arrivals.expected → stays
-    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: good, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
-    says clock.wake {id: phases:change, atMs: 22800}
-    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
-      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 20800}; conditions.detection = good
-`);
-
-given('a node with actuated control; lamps.ready; wait; lamps.shown; wait; arrivals.expected; wait × 2', `
-  in amber
-  arrivals.expected, flows q 0.2, lanes l q 1 5 → stays
-    walks = [q]; walkCallsMs.q = 17800; expected.lanes = [{lane: l, vehicles: [{groups: [q], etaS:
-      1, waitedS: 5}]}]; expected.flows = [{group: q, perS: 0.2}]; expected.at = 17800;
-      vehicleCallsMs.p = null; vehicleCallsMs.q = 16800
-  arrivals.expected, flows none, lanes none, sensing loops → stays
-    expected.sensing = loops; expected.lanes = []; expected.flows = []; expected.at = 17800;
-      vehicleCallsMs.p = null
+    calls = []; mode.ignoresSensors = true; orders = [{intersection: x, order: fixed}]
 `);
 
 given('a node with actuated control; lamps.ready; wait; lamps.shown; wait × 4', `
   in redClearance
   arrivals.expected → stays
-    says phases.assessed {control: actuated, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: actuated, reason: configured}
     says clock.wake {id: phases:change, atMs: 22800}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
       [], overdue: [], at: 20800}; mode.report.mode = actuated; mode.report.reason = configured;
-      mode.sensorMode = actuated; conditions.detection = good; vehicleCallsMs = {p: 15800}
+      mode.sensorMode = actuated; vehicleCallsMs = {p: 15800}
   arrivals.expected, flows q 0.2, lanes l q 1 5 → stays
-    says phases.assessed {control: actuated, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: actuated, reason: configured}
     says clock.wake {id: phases:change, atMs: 22800}
     walks = [q]; walkCallsMs.q = 20800; expected = arrivals.expected {sensing: vehicles, stepS: 1,
       lanes: [{lane: l, vehicles: [{groups: [q], etaS: 1, waitedS: 5}]}], flows: [{group: q, perS:
       0.2}], inside: 0, stuck: [], barred: [], overdue: [], at: 20800}; mode.report.mode = actuated;
-      mode.report.reason = configured; mode.sensorMode = actuated; conditions.detection = good;
-      vehicleCallsMs = {q: 15800}
-`);
-
-given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; replica.committed, command preempt.call fire, index 5; wait; timetable.selected', `
-  in green.held
-  timebase.changed → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable:
-      false, keepsActuation: false, runsFree: true}
-    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
-  timekeeper.synced → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable:
-      false, keepsActuation: false, runsFree: true}
-    offsetMs = 0; conditions.isSynced = true
-  arrivals.lost → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: lost, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
-    hasLostSensors = true; conditions.detection = lost
-  lamps.lost → dark
-    says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
-      false, call: preemption, isCallServed: true, detection: absent, hasMispredicted: false,
-      hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false, keepsActuation:
-      false, runsFree: true}
-    lampControl = lost; mode.report.mode = free; mode.report.reason = lampDriverLost;
-      conditions.lampControl = lost
-  lamps.refused → startUp.waiting
-    says phases.assessed {control: adaptive, lampControl: rejected, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable:
-      false, keepsActuation: false, runsFree: true}
-    says clock.wake {id: phases:start, atMs: 6400}
-    lampControl = rejected; mode.report.mode = free; mode.report.reason = commandRejected;
-      conditions.lampControl = rejected
-  node.stopping → stopped
-    says lamps.leave
-    says phases.assessed {control: adaptive, lampControl: released, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable:
-      false, keepsActuation: false, runsFree: true}
-    lampControl = released; mode.report.mode = free; mode.report.reason = stopping;
-      conditions.lampControl = released
-  arrivals.expected → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
-    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
-      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 5800}; mode.sensorMode = adaptive; conditions.detection = good
-  orders.changed, orders x flash → ordered
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: amber,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable:
-      false, keepsActuation: false, runsFree: true}
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
-      hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable:
-      false, keepsActuation: false, runsFree: true}
-    says lamps.show {notAfterMs: 245800, timelines: {}, flash: {lamps: amber, untilMs: 245800}}
-    says clock.wake {id: phases:flash, atMs: 35800}
-    current = null; lampControl = starting; mode.report.mode = flash; mode.report.reason = override;
-      conditions.lampControl = starting; conditions.orderedLamps = amber; conditions.isCallServed =
-      false; orders = [{intersection: x, order: flash}]
-  orders.changed, orders x fixed → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: true, call: preemption, isCallServed: true, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
-    mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
-      fixed}]
-`);
-
-given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; replica.committed, command preempt.call fire, index 5; wait; timebase.changed', `
-  in green.held
-  timetable.selected → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable:
-      false, keepsActuation: false, runsFree: true}
-    plan = {id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated: [x],
-      fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}]}; conditions.hasPlan =
-      true; conditions.runsFree = true
-  arrivals.lost → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: lost, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    hasLostSensors = true; conditions.detection = lost
-  lamps.lost → dark
-    says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
-      false, call: preemption, isCallServed: true, detection: absent, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
-      false}
-    lampControl = lost; mode.report.mode = free; mode.report.reason = lampDriverLost;
-      conditions.lampControl = lost
-  lamps.refused → startUp.waiting
-    says phases.assessed {control: adaptive, lampControl: rejected, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable:
-      false, keepsActuation: false}
-    says clock.wake {id: phases:start, atMs: 6400}
-    lampControl = rejected; mode.report.mode = free; mode.report.reason = commandRejected;
-      conditions.lampControl = rejected
-  node.stopping → stopped
-    says lamps.leave
-    says phases.assessed {control: adaptive, lampControl: released, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable:
-      false, keepsActuation: false}
-    lampControl = released; mode.report.mode = free; mode.report.reason = stopping;
-      conditions.lampControl = released
-  replica.committed → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable:
-      false, keepsActuation: false}
-    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.hasPlan = true
-  replica.restored → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable:
-      false, keepsActuation: false}
-    says clock.wake {id: phases:call, atMs: 5800}
-    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; calls = []; conditions.hasPlan = true
-  arrivals.expected → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
-      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 5800}; mode.sensorMode = adaptive; conditions.detection = good
-  orders.changed, orders x flash → ordered
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: amber,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable:
-      false, keepsActuation: false}
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
-      hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable:
-      false, keepsActuation: false}
-    says lamps.show {notAfterMs: 245800, timelines: {}, flash: {lamps: amber, untilMs: 245800}}
-    says clock.wake {id: phases:flash, atMs: 35800}
-    current = null; lampControl = starting; mode.report.mode = flash; mode.report.reason = override;
-      conditions.lampControl = starting; conditions.orderedLamps = amber; conditions.isCallServed =
-      false; orders = [{intersection: x, order: flash}]
-  orders.changed, orders x fixed → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: true, call: preemption, isCallServed: true, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
-      fixed}]
+      mode.report.reason = configured; mode.sensorMode = actuated; vehicleCallsMs = {q: 15800}
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; replica.committed, command priority.call bus, index 6; wait', `
   in green.undecided
   arrivals.expected → green.sensing; current.hold.setsEnd = null
+  arrivals.expected, flows q 0.2, lanes l q 1 5 → green.sensing
+    current.hold.setsEnd = null; expected.lanes = [{lane: l, vehicles: [{groups: [q], etaS: 1,
+      waitedS: 5}]}]; expected.flows = [{group: q, perS: 0.2}]
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; replica.committed, command preempt.call fire, index 5; wait; replica.committed, command preempt.call fire, index 5 (2)', `
   in green.held
   wait → green.decided
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
-      false, keepsActuation: false}
+    says mode.changed {mode: free, reason: preemption}
     says clock.wake {id: phases:call, atMs: 35800}
     says lamps.show of 326 characters, digest 6d8068a9ba50af3f
     says clock.wake {id: phases:change, atMs: 11000}
     current.untilMs = 11000; next = 349 characters, digest fd846f0e04567068; preemption.group = q;
-      mode.report.mode = free; conditions.isCallServed = false
+      mode.report.mode = free
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; replica.committed, command preempt.call fire, index 5; wait; replica.committed, command preempt.clear fire, index 7', `
   in green.held
   wait → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    preemption = null; mode.report.mode = free; mode.report.reason = noSensors; conditions.call =
-      none; conditions.isCallServed = false
+    says mode.changed {mode: free, reason: noSensors}
+    preemption = null; mode.report.mode = free; mode.report.reason = noSensors
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; stall 5100; arrivals.expected, flows q 0.2, lanes l q 1 5', `
   in green.switching
-  timetable.selected, plan x → stays; plan = {id: x, cycleS: 6, intersections: []}
-  timebase.changed, source carried → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
-  timebase.changed, local 0 0 → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
-  timebase.changed, isConfirmed false → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
-  timebase.changed, offsetMs 1 → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 1; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
-  timebase.changed, midnightMs 1 → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true; midnightMs = 1; hasTimeBase = true
-  timebase.changed, planOffsetMs 1 → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
-  timekeeper.synced, isOwn false → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; conditions.isSynced = true
-  lamps.input, active false → stays
+  timetable.selected, plan x → stays
+    plan = {id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated: [x],
+      fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}], adjusted: []}
+  timebase.changed, source carried → stays; offsetMs = 0; midnightMs = 0; hasTimeBase = true
+  timebase.changed, local 0 0 → stays; offsetMs = 0; midnightMs = 0; hasTimeBase = true
+  timebase.changed, isConfirmed false → stays; offsetMs = 0; midnightMs = 0; hasTimeBase = true
+  timebase.changed, offsetMs 1 → stays; offsetMs = 1; midnightMs = 0; hasTimeBase = true
+  timebase.changed, midnightMs 1 → stays; offsetMs = 0; midnightMs = 1; hasTimeBase = true
+  timebase.changed, planOffsetMs 1 → stays; offsetMs = 0; midnightMs = 0; hasTimeBase = true
+  timekeeper.synced, isOwn false → stays; offsetMs = 0
+  lamps.input, input call → stays; walks = [q]; walkCallsMs.q = 10900
   lamps.input, group p → stays
     says clock.wake {id: phases:call, atMs: 10900}
     calls = [{id: local:p, kind: local, group: p, rank: 10, fromMs: 10900, untilMs: null,
       adjustedGreenStartMs: null}]
-  lamps.input, input call → stays; walks = [q]; walkCallsMs.q = 10900
+  lamps.input, active false → stays
+  lamps.input, isInternal false → stays
+    says clock.wake {id: phases:call, atMs: 10900}
+    calls = [{id: local:q, kind: local, group: q, rank: 10, fromMs: 10900, untilMs: null,
+      adjustedGreenStartMs: null}]
   clock.due → stays
   clock.due, atMs 1 → stays
   phases.ask, from c → stays
@@ -3734,19 +1980,11 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   lamps.scheduleReported, schedule 600 red -20000 green -10000 amber -7000 → stays
   lamps.scheduleReported, schedule 600 red -20000 green -10000 amber -7000 (2) → stays
   replica.committed → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.hasPlan = true
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}
   replica.restored → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.hasPlan = true
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}
   replica.committed, command preempt.call fire, index 5 → stays
     says clock.wake {id: phases:call, atMs: 10900}
     calls = [{id: fire, kind: district, group: p, rank: 20, fromMs: 10900, untilMs: 40900,
@@ -3781,13 +2019,9 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
     expected.sensing = loops; expected.lanes = []; expected.flows = []
   orders.changed → stays
   orders.changed, orders x fixed → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: true, call: none, isCallServed: false, detection: good, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation:
-      false}
-    mode.sensorMode = null; mode.report.mode = free; mode.report.reason = override;
-      mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x,
-      order: fixed}]
+    says mode.changed {mode: free, reason: override}
+    mode.sensorMode = null; mode.cycle = null; mode.report.mode = free; mode.report.reason =
+      override; mode.ignoresSensors = true; orders = [{intersection: x, order: fixed}]
   wait → amber; says clock.wake {id: phases:change, atMs: 14100}
 `);
 
@@ -3816,43 +2050,27 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; phases.ask, no alarmChanges, forMs 60000, no omitsHistory, n; replica.committed, command preempt.call fire, index 5; wait', `
   in green.held
   lamps.lost → dark
-    says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
-      false, call: preemption, isCallServed: true, detection: absent, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation:
-      false}
+    says mode.changed {mode: free, reason: lampDriverLost}
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: free, reason: lampDriverLost, stage: P}}
-    lampControl = lost; mode.report.mode = free; mode.report.reason = lampDriverLost;
-      conditions.lampControl = lost
+    lampControl = lost; mode.report.mode = free; mode.report.reason = lampDriverLost
   lamps.refused → startUp.waiting
-    says phases.assessed {control: adaptive, lampControl: rejected, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
-      false, keepsActuation: false}
+    says mode.changed {mode: free, reason: commandRejected}
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: free, reason: commandRejected, stage: P}}
     says clock.wake {id: phases:start, atMs: 6400}
-    lampControl = rejected; mode.report.mode = free; mode.report.reason = commandRejected;
-      conditions.lampControl = rejected
+    lampControl = rejected; mode.report.mode = free; mode.report.reason = commandRejected
   node.stopping → stopped
     says lamps.leave
-    says phases.assessed {control: adaptive, lampControl: released, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
-      false, keepsActuation: false}
+    says mode.changed {mode: free, reason: stopping}
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: free, reason: stopping, stage: P}}
-    lampControl = released; mode.report.mode = free; mode.report.reason = stopping;
-      conditions.lampControl = released
+    lampControl = released; mode.report.mode = free; mode.report.reason = stopping
   replica.committed → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable:
-      false, keepsActuation: false}
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: taken, mode: preempted, reason: preemption, plan: plan}}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.hasPlan = true
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}
   calls.started → stays
     says clock.wake {id: phases:call, atMs: 5800}
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
@@ -3860,34 +2078,13 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
     calls = [{id: fire, kind: district, group: q, rank: 20, fromMs: 4800, untilMs: 34800,
       adjustedGreenStartMs: null}]
   orders.changed, orders x flash → ordered
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: amber,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
-      false, keepsActuation: false}
+    says mode.changed {mode: flash, reason: override}
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: flash, reason: override, stage: P}}
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
-      hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
-      false, keepsActuation: false}
     says lamps.show {notAfterMs: 245800, timelines: {}, flash: {lamps: amber, untilMs: 245800}}
     says clock.wake {id: phases:flash, atMs: 35800}
     current = null; lampControl = starting; mode.report.mode = flash; mode.report.reason = override;
-      conditions.lampControl = starting; conditions.orderedLamps = amber; conditions.isCallServed =
-      false; orders = [{intersection: x, order: flash}]
-`);
-
-given('a node with actuated control; lamps.ready; wait; lamps.shown; wait; arrivals.expected; wait × 3', `
-  in redClearance
-  arrivals.expected, flows q 0.2, lanes l q 1 5 → stays
-    says clock.wake {id: phases:change, atMs: 22800}
-    walks = [q]; walkCallsMs.q = 20800; expected.lanes = [{lane: l, vehicles: [{groups: [q], etaS:
-      1, waitedS: 5}]}]; expected.flows = [{group: q, perS: 0.2}]; expected.at = 20800;
-      vehicleCallsMs.p = null; vehicleCallsMs.q = 19800
-  arrivals.expected, flows none, lanes none, sensing loops → stays
-    says clock.wake {id: phases:change, atMs: 22800}
-    expected.sensing = loops; expected.lanes = []; expected.flows = []; expected.at = 20800;
-      vehicleCallsMs.p = null
+      orders = [{intersection: x, order: flash}]
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; replica.committed, command preempt.call fire, index 5; orders.changed, orders x flash', `
@@ -3898,74 +2095,6 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       adjustedGreenStartMs: null}
 `);
 
-given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; replica.committed, command preempt.call fire, index 5; wait; timetable.selected; timebase.changed, offsetMs 1', `
-  in green.held
-  timetable.selected, plan x → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable:
-      false, keepsActuation: false}
-    plan.intersections = []; conditions.hasPlan = false; conditions.runsFree = null
-  arrivals.lost → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: lost, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
-    hasLostSensors = true; conditions.detection = lost
-  lamps.lost → dark
-    says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
-      false, call: preemption, isCallServed: true, detection: absent, hasMispredicted: false,
-      hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false, keepsActuation:
-      false, runsFree: true}
-    lampControl = lost; mode.report.mode = free; mode.report.reason = lampDriverLost;
-      conditions.lampControl = lost
-  lamps.refused → startUp.waiting
-    says phases.assessed {control: adaptive, lampControl: rejected, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable:
-      false, keepsActuation: false, runsFree: true}
-    says clock.wake {id: phases:start, atMs: 6400}
-    lampControl = rejected; mode.report.mode = free; mode.report.reason = commandRejected;
-      conditions.lampControl = rejected
-  node.stopping → stopped
-    says lamps.leave
-    says phases.assessed {control: adaptive, lampControl: released, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable:
-      false, keepsActuation: false, runsFree: true}
-    lampControl = released; mode.report.mode = free; mode.report.reason = stopping;
-      conditions.lampControl = released
-  arrivals.expected → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
-    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
-      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 5800}; mode.sensorMode = adaptive; conditions.detection = good
-  orders.changed, orders x flash → ordered
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: amber,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable:
-      false, keepsActuation: false, runsFree: true}
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
-      hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable:
-      false, keepsActuation: false, runsFree: true}
-    says lamps.show {notAfterMs: 245800, timelines: {}, flash: {lamps: amber, untilMs: 245800}}
-    says clock.wake {id: phases:flash, atMs: 35800}
-    current = null; lampControl = starting; mode.report.mode = flash; mode.report.reason = override;
-      conditions.lampControl = starting; conditions.orderedLamps = amber; conditions.isCallServed =
-      false; orders = [{intersection: x, order: flash}]
-  orders.changed, orders x fixed → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: true, call: preemption, isCallServed: true, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
-      keepsActuation: false, runsFree: true}
-    mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
-      fixed}]
-`);
-
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; replica.committed, command preempt.call fire, index 5; wait; replica.committed, command preempt.clear fire, index 7; wait', `
   in green.held
   wait → green.decided
@@ -3974,24 +2103,13 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
     next = 335 characters, digest 4c0713e699911ed7
 `);
 
-given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; stall 5100; arrivals.expected, flows q 0.2, lanes l q 1 5; arrivals.lost', `
-  in green.switching
-  arrivals.lost → stays
-`);
-
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; stall 5100; arrivals.expected, flows q 0.2, lanes l q 1 5; replica.committed, command preempt.call fire, index 5 (3)', `
   in green.switching
   arrivals.expected, flows q 0.2, lanes l q 1 5 → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    mode.report.reason = preemption; conditions.call = preemption
+    says mode.changed {mode: adaptive, reason: preemption}
+    mode.report.reason = preemption
   wait → green.decided
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: adaptive, reason: preemption}
     says clock.wake {id: phases:call, atMs: 40900}
     says lamps.show of 326 characters, digest 1f850d37b55baa2e
     says clock.wake {id: phases:change, atMs: 11100}
@@ -4000,17 +2118,13 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       next.times.q = []; next.times.r = [{lamp: green, fromMs: 16100, untilMs: null, sinceMs: 16100,
       startRule: preemption}]; next.hold.rule = preemptionHold; next.hold.setsEnd = true; next.call
       = fire; preemption = {id: fire, kind: district, group: r, rank: 20, fromMs: 10900, untilMs:
-      40900, adjustedGreenStartMs: null}; mode.report.reason = preemption; conditions.call =
-      preemption
+      40900, adjustedGreenStartMs: null}; mode.report.reason = preemption
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; wait × 2; lamps.shown, lamps amber red; replica.committed, command preempt.call fire, index 5 (3)', `
   in amber
   wait → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
-      false, keepsActuation: false}
+    says mode.changed {mode: free, reason: preemption}
     says clock.wake {id: phases:call, atMs: 47800}
     says lamps.show of 326 characters, digest b670d22784ea183f
     says clock.wake {id: phases:change, atMs: 20800}
@@ -4018,23 +2132,20 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       fromMs: 22800, untilMs: null, sinceMs: 22800, startRule: preemption}]; next.untilMs = 28000;
       next.hold.rule = preemptionHold; next.call = fire; preemption = {id: fire, kind: district,
       group: r, rank: 20, fromMs: 17800, untilMs: 47800, adjustedGreenStartMs: null};
-      mode.report.reason = preemption; conditions.call = preemption
+      mode.report.reason = preemption
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; wait × 2; lamps.shown, lamps amber red; stall 4200', `
   in amber
   arrivals.expected, flows q 0.2, inside 1, lanes l q 1 5 → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: adaptive}
     says lamps.show of 326 characters, digest dbc4ff6f69c2e3a6
     next.fromMs = 23200; next.times.q = [{lamp: green, fromMs: 23200, untilMs: null, sinceMs: 23200,
       startRule: fixedTime}]; next.untilMs = 35200; next.postponedMs = 400; expected =
       arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups: [q],
       etaS: 1, waitedS: 5}]}], flows: [{group: q, perS: 0.2}], inside: 1, stuck: [], barred: [],
       overdue: [], at: 22000}; mode.report.mode = adaptive; mode.report.reason = null;
-      mode.sensorMode = adaptive; conditions.detection = good
+      mode.sensorMode = adaptive; mode.cycle = slowStreet
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; wait × 2; lamps.shown, lamps amber red; wait', `
@@ -4053,10 +2164,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; stall 5100; arrivals.expected, flows q 0.2, lanes l q 1 5; lamps.input, group p', `
   in green.switching
   wait → green.held
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: preempted, reason: preemption}
     says lamps.show {timelines: {p: [{lamp: red, untilMs: 5800}, {lamp: green, untilMs: 13900},
       {lamp: amber, untilMs: 16900}, {lamp: red, untilMs: 21900}], q: [{lamp: red, untilMs: 21900}],
       r: [{lamp: red, untilMs: 21900}]}, notAfterMs: 11100}
@@ -4064,17 +2172,13 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
     current.untilMs = 13900; current.hold.rule = preemptionHold; current.hold.setsEnd = true;
       current.call = local:p; current.reportedMs = 10900; next = null; preemption = {id: local:p,
       kind: local, group: p, rank: 10, fromMs: 10900, untilMs: null, adjustedGreenStartMs: null};
-      mode.report.mode = preempted; mode.report.reason = preemption; conditions.call = preemption;
-      conditions.isCallServed = true
+      mode.report.mode = preempted; mode.report.reason = preemption
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; wait × 2; lamps.shown, lamps amber red; wait; stall 1200', `
   in redClearance
   arrivals.expected, flows q 0.2, inside 1, lanes l q 1 5 → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: adaptive}
     says lamps.show of 326 characters, digest dbc4ff6f69c2e3a6
     says clock.wake {id: phases:change, atMs: 23200}
     next.fromMs = 23200; next.times.q = [{lamp: green, fromMs: 23200, untilMs: null, sinceMs: 23200,
@@ -4082,16 +2186,13 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups: [q],
       etaS: 1, waitedS: 5}]}], flows: [{group: q, perS: 0.2}], inside: 1, stuck: [], barred: [],
       overdue: [], at: 22000}; mode.report.mode = adaptive; mode.report.reason = null;
-      mode.sensorMode = adaptive; conditions.detection = good
+      mode.sensorMode = adaptive; mode.cycle = slowStreet
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; wait × 2; lamps.shown, lamps amber red; wait; replica.committed, command preempt.call fire, index 5 (3)', `
   in redClearance
   wait → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
-      false, keepsActuation: false}
+    says mode.changed {mode: free, reason: preemption}
     says clock.wake {id: phases:call, atMs: 50800}
     says lamps.show of 326 characters, digest e563ace6f26c46df
     says clock.wake {id: phases:change, atMs: 22800}
@@ -4099,32 +2200,25 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       fromMs: 22800, untilMs: null, sinceMs: 22800, startRule: preemption}]; next.untilMs = 28000;
       next.hold.rule = preemptionHold; next.call = fire; preemption = {id: fire, kind: district,
       group: r, rank: 20, fromMs: 20800, untilMs: 50800, adjustedGreenStartMs: null};
-      mode.report.reason = preemption; conditions.call = preemption
+      mode.report.reason = preemption
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; stall 5100; arrivals.expected, flows q 0.2, lanes l q 1 5; replica.committed, command preempt.call fire, index 5; stall 5000', `
   in green.switching
   wait → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: preempted, reason: preemption}
     says clock.wake {id: phases:call, atMs: 40900}
     preemption = {id: fire, kind: district, group: p, rank: 20, fromMs: 10900, untilMs: 40900,
-      adjustedGreenStartMs: null}; mode.report.mode = preempted; mode.report.reason = preemption;
-      conditions.call = preemption; conditions.isCallServed = true
+      adjustedGreenStartMs: null}; mode.report.mode = preempted; mode.report.reason = preemption
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; stall 5100; arrivals.expected, flows q 0.2, lanes l q 1 5; replica.committed, command preempt.call fire, index 5 (3); stall 5000', `
   in green.switching
   wait → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: adaptive, reason: preemption}
     says clock.wake {id: phases:call, atMs: 40900}
     preemption = {id: fire, kind: district, group: r, rank: 20, fromMs: 10900, untilMs: 40900,
-      adjustedGreenStartMs: null}; mode.report.reason = preemption; conditions.call = preemption
+      adjustedGreenStartMs: null}; mode.report.reason = preemption
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; replica.committed, command priority.call bus, index 6 (2); wait × 4', `
@@ -4150,28 +2244,22 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       next.hold.rule = preemptionHold; next.hold.setsEnd = true; next.call = fire
 `);
 
-given('a node; lamps.input, group p, input call; lamps.ready, no canOverride; lamps.shown; wait', `
+given('a node; lamps.input, group p, input call, no isInternal; lamps.ready, no canOverride; lamps.shown; wait', `
   in allRed
   wait → green.undecided
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: free, reason: noSensors}
     says phases.changed {mode: free, greenS: 12, stage: P}
     says clock.wake {id: phases:decide, atMs: 16800}
     current = {stage: {id: P, green: [p]}, fromMs: 5800, times: {p: [{lamp: green, fromMs: 5800,
       untilMs: null, sinceMs: 5800, startRule: startUp}], q: [], r: []}, untilMs: 17800, hold:
       {rule: fixedTime, setsEnd: true}}; next = null; walks = []; walkCallsMs.p = null; lampControl
-      = running; mode.report.reason = noSensors; conditions.lampControl = running
+      = running; mode.report.reason = noSensors
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait; replica.committed, command priority.call bus, index 6 (2); wait', `
   in allRed
   wait → green.undecided
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: free, reason: noSensors}
     says phases.changed {mode: free, greenS: 12, stage: P}
     says clock.wake {id: phases:decide, atMs: 16800}
     says lamps.show {timelines: {p: [{lamp: red, untilMs: 5800}, {lamp: green, untilMs: 14400},
@@ -4182,33 +2270,27 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait; replica.committed
       untilMs: null, sinceMs: 5800, startRule: startUp}], q: [], r: []}, untilMs: 14400, hold:
       {rule: earlyGreen, setsEnd: true}}; next = null; calls = [{id: bus, kind: transit, group: q,
       rank: 100, fromMs: 600, untilMs: 20600, adjustedGreenStartMs: 5800}]; lampControl = running;
-      mode.report.reason = noSensors; conditions.lampControl = running
+      mode.report.reason = noSensors
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; stall 161000; arrivals.expected', `
   in green.sensing
   arrivals.lost → green.decided
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: lost, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+    says mode.changed {mode: free, reason: sensorsLost}
     says lamps.show of 335 characters, digest 5df9d81a9b4cf0c3
     says clock.wake {id: phases:change, atMs: 170280}
     current.untilMs = 170280; current.hold.rule = waitingLimit; current.hold.setsEnd = true; next =
       344 characters, digest a9e183bfb7fce799; expected = null; hasLostSensors = true;
-      mode.sensorMode = null; mode.report.mode = free; mode.report.reason = sensorsLost;
-      conditions.detection = lost
+      mode.sensorMode = null; mode.cycle = null; mode.report.mode = free; mode.report.reason =
+      sensorsLost
 `);
 
-given('a node; lamps.ready, no canOverride; lamps.input, group p', `
+given('a node; lamps.ready, no canOverride; lamps.input, group p, no isInternal', `
   in startUp.waiting
   lamps.lost → dark
     says clock.wake {id: phases:call, atMs: 0}
-    says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
-    calls = []; lampControl = lost; mode.report.reason = lampDriverLost; conditions.lampControl =
-      lost
+    says mode.changed {mode: free, reason: lampDriverLost}
+    calls = []; lampControl = lost; mode.report.reason = lampDriverLost
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; phases.ask, no alarmChanges, forMs 60000, no omitsHistory, n; replica.committed, command preempt.call fire, index 5; wait; stall 1000; replica.committed, command preempt.call fire, index 5', `

@@ -18,6 +18,9 @@ const listExportedNames = (source: string): string[] =>
     .flatMap(([, list, name = '']) => list?.split(',') ?? [name])
     .map((name) => name.trim().replace(/^(type )?(\w+ as )?/, ''));
 
+/** The exports whose removal has an upgrade step in the changelog. */
+const REMOVED = ['modeMachine'];
+
 test.each([
   ['exports.json', Object.keys(library)],
   ['cluster-exports.json', Object.keys(cluster)],
@@ -25,7 +28,7 @@ test.each([
 ])('every name of %s is still exported', (file, current) => {
   const names: string[] = JSON.parse(readReleased(file));
   expect(names).not.toEqual([]);
-  expect(names.filter((name) => !current.includes(name))).toEqual([]);
+  expect(names.filter((name) => ![...current, ...REMOVED].includes(name))).toEqual([]);
 });
 
 /** Keeps the long name and the kind of value: `-o, --output <file>` becomes `--output <>`. */

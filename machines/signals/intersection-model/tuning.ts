@@ -48,10 +48,7 @@ export const LATER_ARRIVALS = { flowRatio: 2, redS: 20 };
 
 // Main-street priority
 
-/**
- * Cost of stopping a vehicle of a coordinated signal group, in place of `STOP_COST_S`. Within the plan's
- * cycle, it applies to every approach that a neighbour announces.
- */
+/** Cost of stopping a vehicle of a coordinated signal group, in place of `STOP_COST_S`. */
 export const MAIN_STREET_STOP_COST_S = 60;
 /** Replaces `PLATOON_LOOKAHEAD_S`, so that a gap for a whole side stage is seen before it begins. */
 export const MAIN_STREET_LOOKAHEAD_S = 35;
@@ -64,10 +61,6 @@ export const MAIN_STREET_ENDS_S = [...CANDIDATE_ENDS_S, 24, 28, 32, 36];
 export const DILEMMA_REACH_SHARE = 0.9;
 /** Time constant of the estimated share of caught drivers. It spans several cycles. */
 export const DILEMMA_DECAY_S = 900;
-/** An announced gap still has this share of the mean flow, because travel times vary. */
-export const UNANNOUNCED_SHARE = 0.25;
-/** The multiple of the mean flow that an amber meets in a gap that has yet to be announced. */
-export const LATER_AMBER_FACTOR = 0.35;
 /**
  * A second of fast green is worth the delay of `vehicles` while the share of caught drivers is
  * `atRatio` times that of the plan. The worth grows exponentially with that ratio, up to `vehiclesMax`.
@@ -76,31 +69,16 @@ export const LATER_AMBER_FACTOR = 0.35;
 export const AMBER_WEIGHT = { vehicles: 10, atRatio: 0.7, steepness: 8, vehiclesMax: 25 };
 /** Only this much further green saves ambers, because later ends are not among the candidates. */
 export const AMBER_SAVING_S_MAX = 24;
-/**
- * An announced fast approach needs the plan's cycle above this flow, which depends on whether the signal
- * has left or kept the cycle so far. On Tempe's Warner Road, the planner doubled the caught drivers.
- */
-export const BUSY_APPROACH_VPH = { left: 1200, kept: 1000 };
-/** A fast approach does not need a cycle in which it uses more than this share of its maximum green. */
-export const CYCLE_SATURATION_MAX = { left: 0.7, kept: 0.85 };
-/** Announced arrivals are reported for at most this time ahead. */
-export const ANNOUNCED_S_MAX = 45;
+/** The flow that is presumed on a fast approach whose sensors do not measure it. */
+export const UNMEASURED_APPROACH_VPH = 1200;
 
 // Adaptive control within the plan's cycle
 
-/** A coordinated green may yield this early if its whole red moves, and if its red grows. */
-export const EARLY_YIELD_S_MAX = { shift: 30, transfer: 20 };
-/** The costs of ending a green early, in vehicle-seconds or in vehicles. */
-export const EARLY_END = {
-  /** A driver in the dilemma zone. */
-  caughtS: 1000,
-  /** The share of the waiting vehicles that start earlier. Fixed force-offs delay the others anyway. */
-  waitingShare: 0.7,
-  /** A phase with a split failure counts as this many further waiting vehicles. */
-  failureVehicles: 30,
-  /** The saving must exceed this delay for one second's arrivals, so that a tie keeps the plan. */
-  marginS: 20,
-};
+/**
+ * A held green may end this long before its force-off to find an empty dilemma zone. A coordinated one
+ * may end this much earlier for another street.
+ */
+export const EARLY_END_S = { emptyZone: 6, coordinated: 20 };
 /** The first vehicle of a lane is queued if it has stood for this long. */
 export const QUEUED_AFTER_S = 10;
 /**
@@ -108,11 +86,8 @@ export const QUEUED_AFTER_S = 10;
  * failure counts until its lane has had `greens` without one.
  */
 export const SPLIT_FAILURE = { gapS: 3, platoonS: 12, greens: 2 };
-/**
- * Within the plan's cycle, a lane with this many vehicles is saturated, and limits the clearance hold
- * to `holdMs`. On Tempe's Warner Road, the whole hold added a quarter to the delay.
- */
-export const SATURATED = { vehicles: 10, holdMs: 1500 };
+/** A maximum recall ends with its traffic if the main street has this many times as much. */
+export const MINOR_RECALL_RATIO = 3;
 
 // Free operation
 

@@ -22,7 +22,7 @@ import { listEditedTimings } from '../../district/commands/adjustments.ts';
 import { isAutomaticPlan, isSelectionOf } from '../../district/commands/plan-ids.ts';
 import { resolvePlans } from '../../district/commands/plan-sources.ts';
 import { computeGreenWindows, computeStageWindows } from '../coordination/green-windows.ts';
-import { fastMovementsOf } from '../intersection-model/fast-movements.ts';
+import { keepsPlanCycle } from '../signal-control/actuated/kept-cycle.ts';
 import {
   existingTimingOf,
   findCycleGreens,
@@ -70,9 +70,6 @@ export interface SurveyedSignal {
   readonly report: TrafficReport | undefined;
   readonly exclusion: ExclusionReason | undefined;
 }
-
-const keepsPlanCycle = (intersection: Intersection, { coordinated }: SignalTiming): boolean =>
-  coordinated !== undefined && fastMovementsOf(intersection).length > 0;
 
 export const isAdaptive = ({ control = 'adaptive' }: Intersection): boolean =>
   control === 'adaptive';

@@ -78,9 +78,7 @@ export interface Context extends PhasesInput, CycleTime {
   readonly hasLostSensors: boolean;
   /** How far this node controls the lamps. */
   readonly lampControl: Conditions['lampControl'];
-  /** The selected control mode, and the conditions from which it was selected. */
   readonly mode: ModeDecision;
-  readonly conditions: Conditions | null;
   /** Operators who have subscribed to the lamp status. */
   readonly subscribers: readonly Subscriber[];
 }

@@ -2,25 +2,19 @@
 
 import type { Emitted } from '../../../protocol/district/events/event.ts';
 import { INITIAL_REPORT } from '../../../protocol/district/status/control-mode.ts';
-import { isSameReport, type ModeDecision, selectMode } from './mode.ts';
-import { areSameConditions, assessConditions } from './mode-conditions.ts';
+import { type ModeDecision, selectMode } from './mode.ts';
+import { assessConditions } from './mode-conditions.ts';
 import { activePlanOf, type Context } from './phases-context.ts';
 import { buildStatusMessages, currentFields } from './phases-status.ts';
 
 export const INITIAL_MODE: ModeDecision = { report: INITIAL_REPORT };
 
-/** Selects the control mode again if one of its conditions has changed. */
+/** Returns the context with the control mode that follows from it. */
 export const withMode = (context: Context, at: number): Context => {
   const { intersection } = context;
   if (!intersection) return context;
   const plan = activePlanOf(intersection, context.plan);
-  const conditions = assessConditions({ ...context, intersection, plan }, at);
-  if (context.conditions && areSameConditions(conditions, context.conditions)) return context;
-  return {
-    ...context,
-    conditions,
-    mode: selectMode({ type: 'phases.assessed', ...conditions, at }),
-  };
+  return { ...context, mode: selectMode(assessConditions({ ...context, intersection, plan }, at)) };
 };
 
 interface ActionArguments {
@@ -35,12 +29,11 @@ export const assignWithMode = (
   changes: Partial<Context>,
 ): Context => {
   const updated = withMode({ ...context, ...changes }, at);
-  const { conditions, mode } = updated;
-  enqueue.assign({ ...changes, conditions, mode });
-  if (conditions && conditions !== context.conditions)
-    enqueue.emit({ type: 'phases.assessed', ...conditions });
-  if (!isSameReport(mode.report, context.mode.report))
-    for (const message of buildStatusMessages(updated, at, currentFields(updated)))
-      enqueue.emit(message);
+  enqueue.assign({ ...changes, mode: updated.mode });
+  const [before, report] = [context.mode.report, updated.mode.report];
+  if (report.mode === before.mode && report.reason === before.reason) return updated;
+  enqueue.emit({ type: 'mode.changed', ...report });
+  for (const message of buildStatusMessages(updated, at, currentFields(updated)))
+    enqueue.emit(message);
   return updated;
 };

@@ -24,7 +24,13 @@ import { hasGreenAfter, lastGreenOf, pruneGreenTimes } from '../intersection-mod
 import { type Green, lastAmberEndMs, withLateStart } from '../intersection-model/stage-sequence.ts';
 import { updateCallTimes } from './actuated/detector-calls.ts';
 import { checkForecast, isInFallback } from './adaptive/forecast-check.ts';
-import { adaptGreen, advanceChange, isSensorDriven } from './adaptive/sensor-control.ts';
+import {
+  adaptGreen,
+  advanceChange,
+  findControl,
+  isSensorDriven,
+} from './adaptive/sensor-control.ts';
+import { findRequestedStage } from './adaptive/stage-request.ts';
 import {
   type Context,
   confirmedGreen,
@@ -453,9 +459,8 @@ export const phasesSetup = setup({
      */
     checkForecast: enqueueActions(({ context, event, enqueue }) => {
       const { intersection, plan, current, expected, walks } = context;
-      if (context.mode.sensorMode !== 'adaptive' || context.conditions?.detection === 'external')
-        return;
-      if (!intersection || !current || !expected || !ownProgramOf(intersection)) return;
+      if (context.mode.sensorMode !== 'adaptive' || !intersection || !current || !expected) return;
+      if (findRequestedStage({ intersection, expected }) || !ownProgramOf(intersection)) return;
       const planned = describePlanToPlanner({ plan, intersection });
       const view = { intersection, stage: current.stage, expected, walks, ...planned };
       const forecasts = checkForecast(context.forecasts, view, event.at);
@@ -470,8 +475,7 @@ export const phasesSetup = setup({
     adaptGreen: enqueueActions(({ context, event, enqueue }) => {
       const { timing } = context;
       const state = controllerStateOf(context, event.at);
-      if (!state || !isSensorDriven(state)) return;
-      const adapted = adaptGreen(state, event.at, timing.sequenceLeadMs);
+      const adapted = state && adaptGreen(state, event.at, timing.sequenceLeadMs);
       if (!adapted) return;
       if ('hold' in adapted) {
         enqueue.assign({ current: context.current && { ...context.current, ...adapted } });
@@ -498,12 +502,11 @@ export const phasesSetup = setup({
       // without extension.
       if (next.step !== undefined && next.call === undefined) return;
       const isCalled = next.call !== undefined || activePreemption(calls, event.at) !== undefined;
-      const isCoordinated =
-        !isCalled && isSensorDriven(state) && !state.sensorMode && !state.keepsCycle;
+      const mayHold = isCalled || !findControl(state)?.followsPlan;
       const advanced = isCalled
         ? null
         : advanceChange(state, next, { at: event.at, leadMs: timing.sequenceLeadMs });
-      const adjusted = advanced ?? (isCoordinated ? null : delayForClearance(state, next, event));
+      const adjusted = advanced ?? (mayHold ? delayForClearance(state, next, event) : null);
       if (!adjusted) return;
       enqueue.assign({ next: adjusted });
       // After a hang, the sequence that this one amends may have ended, and the lamps may be flashing.

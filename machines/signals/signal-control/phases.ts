@@ -87,7 +87,6 @@ export const phasesMachine = phasesSetup.createMachine({
     hasLostSensors: false,
     lampControl: 'waiting',
     mode: INITIAL_MODE,
-    conditions: null,
     subscribers: [],
     orders: [],
   }),

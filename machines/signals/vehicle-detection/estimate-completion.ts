@@ -43,11 +43,7 @@ export const completeEstimate = (
     frame: addInferredDepartures(event, zones),
     diagnosis,
     detected: expected.lanes,
-    arrivalFactors: new Map(
-      [...forecastArrivalFactors(platoons, neighbourhood, observation, [0])].map(
-        ([group, [factor = 1]]) => [group, factor],
-      ),
-    ),
+    arrivalFactors: forecastArrivalFactors(platoons, neighbourhood, observation),
     recalled,
     unfed: findUnfedGroups(previous.linkUse, neighbourhood),
   });
@@ -66,9 +62,8 @@ export const completeEstimate = (
     ...recallVehicles(intersection, estimator.groups, [...recalled, ...called]),
   ];
   const spillback = findBlockedGroups(previous.fullStreets, neighbourhood, event.at);
-  const dilemma = updateDilemmaExposure(previous.dilemma, neighbourhood, {
+  const dilemma = updateDilemmaExposure(previous.dilemma, intersection, {
     ...observation,
-    platoons,
     diagnosis,
     observedS: estimator.steps * read.stepS,
   });
@@ -84,6 +79,7 @@ export const completeEstimate = (
     ...describeActuations(intersection, read, diagnosis),
     ...(coming.length > 0 && { coming }),
     ...(spillback.length > 0 && { spillback }),
+    ...(recalled.length > 0 && { undetected: [...recalled] }),
     ...describeDetection(unseen),
     ...dilemma.estimate,
     ...splits.estimate,

@@ -7,7 +7,7 @@ import { milliseconds, text } from '../../cluster/event-fields.ts';
 import { facts as clusterFacts, INTERNAL_FACTS, readBy } from '../../cluster/local-events.ts';
 import { nameSchema } from '../../cluster/log-commands.ts';
 import { count, recordOf, Type } from '../../schema.ts';
-import { CONTROLS, intersectionSchema } from '../district.ts';
+import { intersectionSchema } from '../district.ts';
 import { detectorAssignmentSchema } from '../lane.ts';
 import { proposedAdjustmentSchema } from '../log/adjustments.ts';
 import { stateSchema } from '../log/log-commands.ts';
@@ -241,18 +241,18 @@ export const facts = {
     trusted: Type.Optional(Type.Array(Type.Object({ group: text, untilMs: Type.Number() }))),
     /**
      * The fast through groups whose sensors do not cover the dilemma zone, and the share of their
-     * drivers that recent ambers have caught there. `announced` lists every group with forecasts, and
-     * the arrivals that its amber would meet in each coming second, as multiples of the mean flow.
-     * `unmeasured` lists the groups whose flow is unknown, and therefore presumed to be high.
+     * drivers that recent ambers have caught there. `unmeasured` lists the groups whose flow is
+     * unknown, and therefore presumed to be high.
      */
     dilemma: Type.Optional(
       Type.Object({
         share: Type.Number(),
         groups: Type.Array(Type.Object({ group: text, perS: Type.Number() })),
-        announced: Type.Array(Type.Object({ group: text, factors: Type.Array(Type.Number()) })),
         unmeasured: Type.Optional(Type.Array(text)),
       }),
     ),
+    /** The signal groups that have a lane without a working sensor. */
+    undetected: Type.Optional(Type.Array(text)),
     /** The green signal groups whose queue has yet to leave. */
     queued: Type.Optional(Type.Array(text)),
     /** The signal groups of which a recent green ended before its queue had left. */
@@ -364,36 +364,6 @@ export const facts = {
    */
   'phases.doubted': readBy('operators', { forS: Type.Number() }),
   /** A condition on which the control mode depends has changed. */
-  'phases.assessed': Type.Object({
-    /** The best mode that the district file allows. */
-    control: Type.Enum([...CONTROLS, 'shared']),
-    lampControl: Type.Enum(['waiting', 'starting', 'running', 'rejected', 'lost', 'released']),
-    orderedLamps: Type.Enum(['none', 'amber', 'dark']),
-    hasFixedOrder: Type.Boolean(),
-    call: Type.Enum(['none', 'manual', 'preemption']),
-    isCallServed: Type.Boolean(),
-    detection: Type.Enum([
-      'absent',
-      'lost',
-      'good',
-      'external',
-      'noDetections',
-      'lowDetectionRate',
-    ]),
-    hasMispredicted: Type.Boolean(),
-    hasProgram: Type.Boolean(),
-    hasPlan: Type.Boolean(),
-    isSynced: Type.Boolean(),
-    /**
-     * True if no plan changes the green intervals of a fixed-time program, or an actuated program.
-     */
-    keepsTimetable: Type.Boolean(),
-    keepsActuation: Type.Boolean(),
-    /** True if the plan lets the intersection run free. */
-    runsFree: Type.Optional(Type.Boolean()),
-    /** True if only the plan's cycle limits the drivers that the ambers of a fast approach catch. */
-    needsCycle: Type.Optional(Type.Boolean()),
-  }),
   /**
    * The control mode or its reason has changed. `reason` says why the intersection is not under
    * adaptive control, whatever `mode` says. It is absent while adaptive control runs.
@@ -433,7 +403,6 @@ export const UNJOURNALED_FACTS: ReadonlySet<string> = new Set([
   'lamps.shown',
   'sensors.read',
   'arrivals.expected',
-  'phases.assessed',
   'phases.terminated',
   'mode.changed',
 ]);

@@ -7,6 +7,7 @@
 import { nameSchema } from '../../cluster/log-commands.ts';
 import { optional } from '../../cluster/message-definition.ts';
 import type { Static, TSchema } from '../../schema.ts';
+import { describeCycleReason } from '../status/control-mode.ts';
 import { describeStartupStatus, isWaiting } from '../status/startup-status.ts';
 
 export interface StatusField<S extends TSchema = TSchema> {
@@ -35,6 +36,14 @@ export const statusFields = {
     format: (status) => `${status} (${describeStartupStatus(status)})`,
     // A wait is shown as an obstacle.
     isUnusual: (status) => status !== 'verified' && !isWaiting(status),
+  }),
+  cycle: statusField({
+    schema: nameSchema,
+    description:
+      'Under adaptive control, why the signal keeps its plan’s cycle (`fastRoad`), or plans its own greens (`slowStreet`, `freePlan`, `pedestrianPriority` or `uncoordinated`).',
+    title: 'Adaptive control',
+    format: describeCycleReason,
+    isUnusual: () => false,
   }),
 };
 

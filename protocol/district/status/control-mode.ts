@@ -32,6 +32,22 @@ export const MODE_REASONS = {
 
 export type ModeReason = keyof typeof MODE_REASONS;
 
+/** Whether adaptive control keeps the plan's cycle, and why. */
+const CYCLE_REASONS = {
+  fastRoad: 'keeps the plan’s cycle (fast road)',
+  slowStreet: 'plans its own greens (no fast road)',
+  freePlan: 'plans its own greens (runs free under the plan)',
+  pedestrianPriority: 'plans its own greens (pedestrians have priority)',
+  uncoordinated: 'plans its own greens (no plan names its coordinated groups)',
+} as const;
+
+export type CycleReason = keyof typeof CYCLE_REASONS;
+
+const CYCLE_TEXTS: ReadonlyMap<string, string> = new Map(Object.entries(CYCLE_REASONS));
+
+/** An unknown reason is returned as it is. */
+export const describeCycleReason = (reason: string): string => CYCLE_TEXTS.get(reason) ?? reason;
+
 /** Both fields are open strings, so that a later release can add values. */
 export const modeReportSchema = Type.Object({
   mode: Type.String({ maxLength: 200 }),

@@ -172,7 +172,7 @@ test.each<[string, string, JournalLine[], string | undefined]>([
 });
 
 test('the view has words for every rule that can decide an adaptive green', () => {
-  const names = GREEN_RULES.map(({ name }) => name);
+  const names = ['waitingLimit', 'transitExtension', ...GREEN_RULES.map(({ name }) => name)];
   // The stage order only restricts the choice of a lower rule.
   expect(names.filter((name) => !PHRASES[name])).toEqual(['stageOrder']);
 });

@@ -67,18 +67,16 @@ export const phases = {
   },
   byHand: {
     ...equivalent,
-    'Only the reports of the control mode change. The tests of the `mode` machine are not in this suite.':
-      [
-        'assignWithMode: conditions is not assigned',
-        'storeStartUpCause: lampControl is not assigned',
-        'storeEstimate: hasLostSensors is not assigned',
-        'flashLamps: lampControl is not assigned',
-        'entry: action refreshMode removed',
-        'startUp entry: action storeStartUpCause removed',
+    'Only the reports of the control mode change. Their tests are not in this suite.': [
+      'storeStartUpCause: lampControl is not assigned',
+      'storeEstimate: hasLostSensors is not assigned',
+      'flashLamps: lampControl is not assigned',
+      'entry: action refreshMode removed',
+      'startUp entry: action storeStartUpCause removed',
 
-        'dark lamps.ready: target awaitingRightOfWay removed',
-        'awaitingRightOfWay orders.changed: action storeOrders removed',
-      ],
+      'dark lamps.ready: target awaitingRightOfWay removed',
+      'awaitingRightOfWay orders.changed: action storeOrders removed',
+    ],
     'No test case loses its sensors while the adaptive planner is suspended.': [
       'green decided entry: action refreshMode removed',
     ],

@@ -26,7 +26,6 @@ import { keys } from './keys.ts';
 import { lease } from './lease.ts';
 import { membership } from './membership.ts';
 import { merge, migration } from './merge.ts';
-import { mode } from './mode.ts';
 import { node } from './node.ts';
 import { orders } from './override-events.ts';
 import { peer } from './peer.ts';
@@ -74,7 +73,6 @@ export const eventDomains: Readonly<Record<MachineName, EventDomain>> = {
   holder,
   arrivals,
   fallback,
-  mode,
   phases,
   witness,
   keys,

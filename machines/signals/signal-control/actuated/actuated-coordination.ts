@@ -23,6 +23,7 @@ import {
   scheduleWalkEnds,
   withoutGroups,
 } from '../../intersection-model/walks.ts';
+import type { TrafficEstimate } from '../../vehicle-detection/lanes/traffic-estimate.ts';
 import { activePriority } from '../stages/preemption-calls.ts';
 import { type ControllerState, findPlan } from '../stages/splits.ts';
 import {
@@ -34,12 +35,19 @@ import {
 } from '../stages/stage-change.ts';
 import { findDeadlines } from '../stages/waiting-limit.ts';
 import { createCallTest, hasActuation } from './detector-calls.ts';
-import { adaptDemand } from './kept-cycle.ts';
-import { areCompatible, type Cycle, nextForceOffMs, planWindowsOf } from './plan-windows.ts';
+import { createAdaptiveTimers } from './kept-cycle.ts';
+import {
+  areCompatible,
+  type Cycle,
+  nextForceOffMs,
+  type PlannedGroup,
+  planWindowsOf,
+} from './plan-windows.ts';
 import {
   chooseWindowStage,
   type Demand,
   findServedWindow,
+  type GreenTimers,
   type WindowChoice,
 } from './window-choice.ts';
 
@@ -73,34 +81,43 @@ export const findCycle = (state: ControllerState): Cycle | null => {
 export const isActuatedCoordination = (state: ControllerState): boolean =>
   !!state.expected && !state.program && findPlan(state)?.coordinated !== undefined;
 
-const demandOf = (
-  state: ControllerState,
-  cycle: Cycle,
-  green: StartedGreen,
-  atMs: number,
-): Demand => {
-  const expected = isActuatedCoordination(state) ? state.expected : null;
-  const deadlines = findDeadlines(state, green.times, atMs);
-  const transitId = activePriority(state.calls, atMs)?.group;
-  const transit = cycle.groups.find(({ timing }) => timing.id === transitId);
-  const isCalled = createCallTest(cycle, { expected, walks: state.walks });
-  const demand: Demand = {
-    isCalled: (planned) =>
-      isCalled(planned) || (planned === transit && !planned.timing.group.onCall),
-    // As in a NEMA controller, a standing queue extends a green too. The force-off limits the loss.
-    isExtended: ({ timing: { group } }) =>
-      !expected || group.recall === 'maximum' || hasActuation(expected, group),
-    endsEarly: () => false,
+/** Without a traffic estimate, every green is extended. */
+const createActuatedTimers = (expected: TrafficEstimate | null | undefined): GreenTimers => {
+  // As in a NEMA controller, a standing queue extends a green too. The force-off limits the loss.
+  const isExtended = ({ timing: { group } }: PlannedGroup) =>
+    !expected || group.recall === 'maximum' || hasActuation(expected, group);
+  return {
+    isExtended,
+    hasGap: (phase) => !phase.isCoordinated && ![phase, ...phase.overlaps].some(isExtended),
     hasFixedForceOff: (phase) => phase.hasFixedForceOff,
     maxGreenMs: () => Number.POSITIVE_INFINITY,
     defersLateWalks: false,
+  };
+};
+
+const demandOf = (
+  state: ControllerState,
+  cycle: Cycle,
+  { times }: StartedGreen,
+  atMs: number,
+): Demand => {
+  const { intersection, keepsCycle, walks } = state;
+  const expected = isActuatedCoordination(state) ? state.expected : null;
+  const deadlines = findDeadlines(state, times, atMs);
+  const transitId = activePriority(state.calls, atMs)?.group;
+  const transit = cycle.groups.find(({ timing }) => timing.id === transitId);
+  const hasCall = createCallTest(cycle, { expected, walks });
+  const isCalled = (planned: PlannedGroup) =>
+    hasCall(planned) || (planned === transit && !planned.timing.group.onCall);
+  return {
+    ...(keepsCycle && expected
+      ? createAdaptiveTimers({ intersection, cycle, expected, times, atMs, isCalled })
+      : createActuatedTimers(expected)),
+    isCalled,
     isCutShort: (group) => transit !== undefined && !areCompatible(group, transit),
     deadlineMs: ({ timing: { id } }) =>
       deadlines.find(({ group }) => group === id)?.atMs ?? Number.POSITIVE_INFINITY,
   };
-  return state.keepsCycle && expected
-    ? adaptDemand(demand, { cycle, expected, times: green.times, atMs })
-    : demand;
 };
 
 const choose = (state: ControllerState, cycle: Cycle, green: StartedGreen, atMs: number) =>

@@ -1,93 +1,70 @@
 /**
- * Adaptive control within the plan's cycle. Pure helper functions for `mode-conditions.ts` and
+ * Adaptive control within the plan's cycle, for the signals of fast roads. Pure helper functions for
  * `actuated-coordination.ts`.
  *
- * If neither a sensor nor a neighbour reports the arrivals of a fast approach, each amber catches
- * as many drivers in the dilemma zone as any other. Only the number of ambers then decides their
- * share, so the intersection must not cycle faster than its plan. The same holds for a busy
- * approach, whose platoons leave too few gaps. Such an intersection runs actuated coordination
- * without yellow traps and with the clearance hold, and adapts its splits and its offset. Greens
- * only ever end earlier than planned, and the time that they leave passes along the rings to
- * whichever phase needs it:
+ * Each amber of a fast approach can catch drivers in the dilemma zone, and each change can catch a
+ * turn. Such a signal therefore changes no more often than its plan, and follows the plan's offset.
+ * Greens only ever end earlier than planned, and the time that they leave passes along the rings:
  *
- * - A green that the plan would hold, by coordination or a maximum recall, ends once its queue has left
- *   and that costs less than holding it (`early-end.ts`).
- * - While a waiting phase has a split failure, any other green ends with its queue.
+ * - No green ends before its force-off while a known vehicle is in its dilemma zone.
+ * - If sensors cover that zone, a green takes the first moment without one shortly before its force-off.
+ * - While a waiting phase has a split failure, any other green ends with its queue. So does a maximum
+ *   recall with far less traffic than the main street, if sensors cover every dilemma zone. Elsewhere,
+ *   the main street's longer green would fill the gaps in which the signals downstream have their ambers.
+ * - A phase with a lane that has no working sensor runs until its force-off.
  * - A phase with a split failure has a fixed force-off. If it is a coordinated one, every other
  *   force-off floats, because an amber that cuts a moving queue catches about twice as many drivers.
  * - A late walk interrupts no green, unless that green would otherwise rest.
  *
- * Rejected alternatives: the planner with a price that enforces the plan's share, which had more
- * delay than the plan itself; and the cycle at every signal of a fast street, which lost all gain in
- * light traffic.
+ * Rejected alternatives: leaving the cycle where sensors cover the dilemma zone, which lost more by
+ * stopping platoons than it gained; a clearance hold, which at 1.5 s added about 5 % to the delay;
+ * and ending a green after its force-off, which can leave too little time for the next phase.
  */
-import type { Group } from '../../../../protocol/district/district.ts';
-import { DEFAULT_MAX_WAIT_S, statedMaxGreenS } from '../../../../protocol/district/signal-rules.ts';
+import { sumOf } from '../../../../protocol/arithmetic.ts';
+import type { Intersection } from '../../../../protocol/district/district.ts';
+import type { IntersectionPlan } from '../../../../protocol/district/plan.ts';
+import { statedMaxGreenS } from '../../../../protocol/district/signal-rules.ts';
+import type { CycleReason } from '../../../../protocol/district/status/control-mode.ts';
+import { fastMovementsOf } from '../../intersection-model/fast-movements.ts';
 import { type GreenTimes, openGreenOf } from '../../intersection-model/green-times.ts';
-import { HEADWAY_S } from '../../intersection-model/lane-groups.ts';
 import {
-  BUSY_APPROACH_VPH,
-  CYCLE_SATURATION_MAX,
-  EARLY_YIELD_S_MAX,
+  EARLY_END_S,
+  MINOR_RECALL_RATIO,
+  PLATOON_LOOKAHEAD_S,
   QUEUED_AFTER_S,
 } from '../../intersection-model/tuning.ts';
 import type { TrafficEstimate } from '../../vehicle-detection/lanes/traffic-estimate.ts';
-import { findFactors } from '../../vehicle-detection/unseen/dilemma-exposure.ts';
-import { type ControllerState, cycleMsOf, findPlan } from '../stages/splits.ts';
-import { isEarlyEndCheapest } from './early-end.ts';
-import type { Cycle, PlannedPhase } from './plan-windows.ts';
-import type { Demand } from './window-choice.ts';
+import { withAnnounced } from '../planner/planner-input.ts';
+import { hasActuation } from './detector-calls.ts';
+import { catchesVehicle } from './dilemma-zone.ts';
+import type { Cycle, PlannedGroup, PlannedPhase } from './plan-windows.ts';
+import type { GreenTimers } from './window-choice.ts';
 
-/**
- * True if adaptive control must keep the plan's cycle. Each fast approach whose dilemma zone no sensor
- * covers needs it, unless measurements show that it is announced and light, or that it fills its maximum
- * green. In that case each amber of a long cycle would cut a moving queue.
- */
-export const needsCycle = (state: ControllerState, { wasNeeded = false }): boolean => {
-  const dilemma = state.expected?.dilemma;
-  if (!dilemma || !allowsCycle(state)) return false;
-  const edge = wasNeeded ? 'kept' : 'left';
-  return !dilemma.groups.every(({ group, perS }) => {
-    const isLight = !!findFactors(dilemma, group) && perS * 3600 <= BUSY_APPROACH_VPH[edge];
-    const isSaturated =
-      perS * cycleMsOf(state) >= CYCLE_SATURATION_MAX[edge] * 1000 * countServable(state, group);
-    return !dilemma.unmeasured?.includes(group) && (isLight || isSaturated);
-  });
+type Coordination = Pick<IntersectionPlan, 'coordinated' | 'free'> | undefined;
+
+/** Returns why adaptive control keeps the cycle of a plan (`fastRoad`), or why it runs the planner. */
+export const findCycleReason = (intersection: Intersection, plan: Coordination): CycleReason => {
+  if (fastMovementsOf(intersection).length === 0) return 'slowStreet';
+  if (plan?.free) return 'freePlan';
+  if (intersection.pedestrianPriority) return 'pedestrianPriority';
+  return plan?.coordinated ? 'fastRoad' : 'uncoordinated';
 };
 
-/** True if the plan coordinates the intersection, and its description asks for no shorter cycle. */
-const allowsCycle = (state: ControllerState): boolean => {
-  const { groups, pedestrianPriority, maxWaitS = DEFAULT_MAX_WAIT_S } = state.intersection;
-  const { coordinated, free } = findPlan(state) ?? {};
-  if (!coordinated || free || pedestrianPriority) return false;
-  const limitsS = groups.flatMap((group) =>
-    group.kind === 'vehicle' && coordinated.includes(group.id)
-      ? (statedMaxGreenS(group) ?? [])
-      : [],
-  );
-  return cycleMsOf(state) <= 1000 * Math.min(maxWaitS, ...limitsS);
-};
-
-/** Returns the number of vehicles that a signal group's stated maximum lets it serve in one green. */
-const countServable = ({ intersection }: ControllerState, id: string): number => {
-  const group = intersection.groups.find((one) => one.id === id);
-  const maxGreenS = group && statedMaxGreenS(group);
-  if (!maxGreenS) return Number.POSITIVE_INFINITY;
-  return (new Set(group.movements?.map(({ from }) => from)).size * maxGreenS) / HEADWAY_S;
-};
+/** True if adaptive control follows the cycle and the offset of the intersection's part of a plan. */
+export const keepsPlanCycle = (intersection: Intersection, plan: Coordination): boolean =>
+  findCycleReason(intersection, plan) === 'fastRoad';
 
 interface Situation {
+  readonly intersection: Intersection;
   readonly cycle: Cycle;
   readonly expected: TrafficEstimate;
   readonly times: GreenTimes;
   readonly atMs: number;
+  readonly isCalled: (group: PlannedGroup) => boolean;
 }
 
-/** Returns the demand of actuated coordination with the rules of adaptive control. */
-export const adaptDemand = (
-  demand: Demand,
-  { cycle, expected, times, atMs }: Situation,
-): Demand => {
+export const createAdaptiveTimers = (situation: Situation): GreenTimers => {
+  const { intersection, cycle, expected, times, atMs, isCalled } = situation;
   const isLit = (group: string) => openGreenOf(times, group) !== undefined;
   const failed = cycle.phases.filter(
     (one) => expected.splitFailures?.includes(one.timing.id) && canUseMoreTime(one),
@@ -95,61 +72,86 @@ export const adaptDemand = (
   const hasFailedGreen = failed.some(({ timing }) => isLit(timing.id));
   const isNeeded = failed.length > 0 && !hasFailedGreen;
   const hasFailedMain = failed.some(({ isCoordinated }) => isCoordinated);
-  const hasHeldSide = cycle.phases.some(
-    (one) => !one.isCoordinated && one.hasFixedForceOff && isRecalled(one.timing.group),
-  );
+  const isExtended = ({ timing: { id, group } }: PlannedGroup) =>
+    !!expected.undetected?.includes(id) ||
+    (hasActuation(expected, group) && (!isNeeded || !!expected.queued?.includes(id)));
+
+  const mayLeaveEarly = (phase: PlannedPhase, leftS: number): boolean => {
+    if (hasQueue(expected, isLit) || hasFailedGreen) return false;
+    if (leftS <= EARLY_END_S.emptyZone && isZoneCovered(situation, isLit)) return true;
+    if (phase.isCoordinated) return isNeeded && leftS <= EARLY_END_S.coordinated;
+    return isNeeded || (!expected.dilemma && isOutweighed(situation, isLit, leftS));
+  };
+
   return {
-    ...demand,
-    isExtended: (planned) =>
-      demand.isExtended(planned) &&
-      (!isNeeded ||
-        isRecalled(planned.timing.group) ||
-        !!expected.queued?.includes(planned.timing.id)),
-    endsEarly: (phase, { fromMs, greenUntilMs, forceOffMs }) => {
-      const { isCoordinated, overlaps } = phase;
-      const isHeld =
-        isCoordinated || [phase, ...overlaps].some((one) => isRecalled(one.timing.group));
-      // If no other phase will use the time, the green returns earlier by as much as it has ended.
-      const isShift = isCoordinated && !isNeeded && !hasHeldSide;
-      if (!isHeld || hasQueue(expected, isLit) || (hasFailedGreen && !isShift)) return false;
-      const leftS = Math.round((forceOffMs - atMs) / 1000);
-      if (isCoordinated && leftS > EARLY_YIELD_S_MAX[isShift ? 'shift' : 'transfer']) return false;
-      const plannedMs = cycle.cycleMs - (greenUntilMs - fromMs);
-      const redMs = isCoordinated ? Math.min(plannedMs, findLastRedMs(times, phase)) : plannedMs;
-      const redS = Math.round(redMs / 1000);
-      return isEarlyEndCheapest(expected, { isLit, leftS, redS, isShift, isNeeded });
+    isExtended,
+    hasGap: (phase, { forceOffMs }) => {
+      const ids = listIds(phase);
+      const hasPassed = isHeld(phase)
+        ? mayLeaveEarly(phase, (forceOffMs - atMs) / 1000)
+        : ![phase, ...phase.overlaps].some(isExtended);
+      if (!hasPassed) return false;
+      const known = { ...expected, lanes: withAnnounced(expected.lanes, expected.coming ?? []) };
+      const endOf = (group: string) => (ids.includes(group) ? 0 : undefined);
+      return !catchesVehicle({ intersection, expected: known }, endOf);
     },
     hasFixedForceOff: (phase) =>
       !hasFailedMain && (phase.hasFixedForceOff || failed.includes(phase)),
     maxGreenMs: ({ timing }) => 1000 * (statedMaxGreenS(timing.group) ?? Number.POSITIVE_INFINITY),
     defersLateWalks: cycle.phases.some(
-      (one) => !one.isCoordinated && !one.timing.isCrossing && demand.isCalled(one),
+      (one) => !one.isCoordinated && !one.timing.isCrossing && isCalled(one),
     ),
   };
 };
 
+const listIds = (phase: PlannedPhase): string[] =>
+  [phase, ...phase.overlaps].map(({ timing }) => timing.id);
+
 const canUseMoreTime = ({ isCoordinated, timing }: PlannedPhase): boolean =>
   isCoordinated || statedMaxGreenS(timing.group) === undefined;
 
-const isRecalled = ({ recall }: Group): boolean => recall === 'maximum';
+/** True if the plan runs a vehicle phase until its force-off, whatever its traffic. */
+const isHeld = (phase: PlannedPhase): boolean =>
+  phase.isCoordinated ||
+  [phase, ...phase.overlaps].some(({ timing }) => timing.group.recall === 'maximum');
+
+/** True if a fast approach has green, and working sensors cover the dilemma zone of each that has. */
+const isZoneCovered = (
+  { intersection, expected }: Situation,
+  isLit: (group: string) => boolean,
+): boolean =>
+  fastMovementsOf(intersection).some(({ group }) => isLit(group)) &&
+  !expected.dilemma?.groups.some(({ group }) => isLit(group));
+
+/**
+ * True if the held phases at red have far more traffic than those at green. A platoon that is announced
+ * for the `leftS` until the force-off counts instead of the mean flow, if it is denser.
+ */
+const isOutweighed = (
+  { cycle, expected: { flows, coming = [] } }: Situation,
+  isLit: (group: string) => boolean,
+  leftS: number,
+): boolean => {
+  const held = new Set(cycle.phases.filter(isHeld).flatMap(listIds));
+  const sumFlows = (matches: (group: string) => boolean) =>
+    sumOf(flows.map(({ group, perS }) => (held.has(group) && matches(group) ? perS : 0)));
+  const aheadS = Math.max(1, Math.min(leftS, PLATOON_LOOKAHEAD_S));
+  const announced = coming
+    .flatMap(({ vehicles }) => vehicles)
+    .filter(({ groups, etaS }) => etaS <= aheadS && groups.some(isLit));
+  return (
+    sumFlows((group) => !isLit(group)) >
+    MINOR_RECALL_RATIO * Math.max(sumFlows(isLit), announced.length / aheadS)
+  );
+};
 
 /**
  * The estimate adds a turn that waits for a gap, and a queue that stands before a short loop. Nothing
- * shows that the queue of an unmeasured approach has left.
+ * shows that the queue of a lane without a working sensor has left.
  */
-const hasQueue = (
-  { queued, lanes, dilemma }: TrafficEstimate,
-  isLit: (group: string) => boolean,
-): boolean =>
-  queued !== undefined ||
-  !!dilemma?.unmeasured?.some(isLit) ||
-  lanes.some(
+const hasQueue = (expected: TrafficEstimate, isLit: (group: string) => boolean): boolean =>
+  expected.queued !== undefined ||
+  [...(expected.undetected ?? []), ...(expected.dilemma?.unmeasured ?? [])].some(isLit) ||
+  expected.lanes.some(
     ({ vehicles: [first] }) => first && first.waitedS >= QUEUED_AFTER_S && first.groups.some(isLit),
   );
-
-/** Returns the time between the last two greens of a phase, if it has had two. */
-const findLastRedMs = (times: GreenTimes, { timing }: PlannedPhase): number => {
-  const [earlier, last] = times[timing.id]?.slice(-2) ?? [];
-  const redMs = last && earlier?.untilMs ? last.fromMs - earlier.untilMs : 0;
-  return redMs > 0 ? redMs : Number.POSITIVE_INFINITY;
-};

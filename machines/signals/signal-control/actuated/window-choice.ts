@@ -25,7 +25,7 @@ import {
 } from '../../intersection-model/green-times.ts';
 import type { GreenHold } from '../../intersection-model/stage-sequence.ts';
 import { timingTableOf } from '../../intersection-model/timing-table.ts';
-import { EARLY_YIELD_S_MAX } from '../../intersection-model/tuning.ts';
+import { EARLY_END_S } from '../../intersection-model/tuning.ts';
 import {
   areCompatible,
   lastOpenedWindow,
@@ -51,18 +51,22 @@ import {
 /** Tolerance for comparing a time with the plan, because cycle time is corrected now and then. */
 const TOLERANCE_MS = 300;
 /** An earlier gap-out was the planner's, before the signal began to keep its cycle. */
-const EARLY_YIELD_MS_MAX = (EARLY_YIELD_S_MAX.shift + 1) * 1000;
+const EARLY_YIELD_MS_MAX = (EARLY_END_S.coordinated + 1) * 1000;
 
-/** The demand of each signal group. */
-export interface Demand extends RingDemand {
-  /** True if a green gaps out although coordination or a recall would hold it in this window. */
-  readonly endsEarly: (phase: PlannedPhase, window: Window) => boolean;
+/** How fixed, actuated or adaptive control times the greens within their windows. */
+export interface GreenTimers extends Pick<RingDemand, 'isExtended'> {
+  /** True if a green gaps out, although its force-off has yet to come. */
+  readonly hasGap: (phase: PlannedPhase, window: Window) => boolean;
   /** True if a walk that would interrupt a green waits for the next one. */
   readonly defersLateWalks: boolean;
   /** True if a phase may use the time that earlier ones have left. */
   readonly hasFixedForceOff: (phase: PlannedPhase) => boolean;
   /** Returns the limit of a green that is not coordinated, besides its force-off. */
   readonly maxGreenMs: (phase: PlannedPhase) => number;
+}
+
+/** The demand of each signal group. */
+export interface Demand extends RingDemand, GreenTimers {
   /** True if a transit vehicle is waiting for the group's green to end. */
   readonly isCutShort: (group: PlannedGroup) => boolean;
   /** Returns the latest start of the group that keeps the waiting limit. */
@@ -218,10 +222,8 @@ const timeLitTurn = (
   }
   const { isCoordinated } = group;
   const hasFixedForceOff = situation.demand.hasFixedForceOff(group);
-  const hasGap =
-    situation.demand.endsEarly(group, window) ||
-    (!isCoordinated && ![group, ...group.overlaps].some(situation.demand.isExtended));
-  if (hasGap) return { ...unplanned, holdsUntilMs: minimumMs, rule: 'minimumGreen', end: GAP_OUT };
+  if (situation.demand.hasGap(group, window))
+    return { ...unplanned, holdsUntilMs: minimumMs, rule: 'minimumGreen', end: GAP_OUT };
   // A floating force-off moves forward with an early start, so unused time goes to the coordinated
   // groups.
   const earlyMs = isCoordinated || hasFixedForceOff ? 0 : window.fromMs - green.fromMs;

@@ -21,12 +21,12 @@ import { chooseFreeStage, explainFreeEnds, type FreeSignal } from '../actuated/f
 import { type FreeCycle, findFreeCycle } from '../actuated/free-operation.ts';
 import { withoutUncalled } from '../stages/stage-change.ts';
 import { findDeadlines, limitMsOf } from '../stages/waiting-limit.ts';
-import { needsDilemmaExtension } from './dilemma-zone.ts';
 import {
   canEndSoon,
   canRecycle,
   type DueChange,
   isOwnGroupOverdue,
+  needsDilemmaExtension,
   timeChange,
   timeChosenChange,
   timeRecycle,

@@ -1,5 +1,5 @@
 /**
- * The ordered list of rules that decides every green under adaptive control. Each rule holds the
+ * The ordered list of rules that decides every green under the planner. Each rule holds the
  * green, forces a change or restricts the next stage, and the decision carries its name.
  *
  * A rule either decides by itself, or asks the rules below it. It may narrow their limits first, and
@@ -16,8 +16,8 @@
  * node's walks or on an external controller. A steered controller times its own changes and serves
  * its pedestrians, and the forecast looks further ahead than those rules can.
  *
- * What ranks above the list applies to every kind of control: `transition.ts` times each change, and
- * `phases.ts` runs overrides and preemptions without asking the list.
+ * What ranks above the list applies to every kind of control: `sensor-control.ts` keeps the waiting
+ * limit, `transition.ts` times each change, and `phases.ts` runs overrides and preemptions.
  */
 import { assert } from '../../../../protocol/assert.ts';
 import type { Stage } from '../../../../protocol/district/district.ts';
@@ -25,7 +25,6 @@ import { lampIn } from '../../intersection-model/green-times.ts';
 import { planNextStage } from '../planner/adaptive-planner.ts';
 import type { GreenLimits, TimedView, TrafficView } from '../planner/planner-input.ts';
 import { stageTableOf } from '../planner/stage-table.ts';
-import { needsDilemmaExtension } from './dilemma-zone.ts';
 import { findRestingWalks } from './free-walks.ts';
 import { countGatedVehicles } from './gated-service.ts';
 import { limitToMaxima, listStagesInOrder } from './green-limits.ts';
@@ -33,9 +32,8 @@ import {
   canEndSoon,
   canRecycle,
   type DueChange,
-  isExtendedForTransit,
   isOwnGroupOverdue,
-  keepWaitingLimit,
+  needsDilemmaExtension,
   timeChange,
   timeChosenChange,
   timeRecycle,
@@ -44,9 +42,7 @@ import {
 } from './sensor-update.ts';
 import { findRequestedStage, followRequest, isLimited } from './stage-request.ts';
 
-export type RuleName =
-  | 'waitingLimit'
-  | 'transitExtension'
+type RuleName =
   | 'minimumGreen'
   | 'freeWalk'
   | 'longWait'
@@ -104,23 +100,6 @@ type Rule = {
 );
 
 export const GREEN_RULES: readonly Rule[] = [
-  {
-    name: 'waitingLimit',
-    text: 'Changes to the most urgent stage if any other decision would break the waiting limit',
-    isNodeOnly: true,
-    decide: (update, _, askBelow) => {
-      const decision = askBelow();
-      const change = keepWaitingLimit(update, decision.change);
-      return change === decision.change ? decision : begin('waitingLimit', change);
-    },
-  },
-  {
-    name: 'transitExtension',
-    text: 'Holds the green for up to 10 s for a transit vehicle without an arrival time',
-    isNodeOnly: true,
-    decide: (update, _, askBelow) =>
-      isExtendedForTransit(update) ? hold('transitExtension') : askBelow(),
-  },
   {
     name: 'minimumGreen',
     text: 'Postpones a change that a minimum green or a pedestrian clearance would delay anyway',
@@ -214,7 +193,7 @@ export const GREEN_RULES: readonly Rule[] = [
     decide: (update, _, askBelow) => {
       const decision = askBelow();
       const change = !decision.change && canRecycle(update) && timeRecycle(update);
-      return change ? begin('pedestrianRecycle', change) : decision;
+      return change ? { rule: 'pedestrianRecycle', stage: change.next.stage, change } : decision;
     },
   },
   {
@@ -282,12 +261,6 @@ const askRules = (green: RunningGreen): Decision => {
 };
 
 const hold = (rule: RuleName): Decision => ({ rule, stage: null, change: null });
-
-const begin = (rule: RuleName, change: DueChange | null): Decision => ({
-  rule,
-  stage: change?.next.stage ?? null,
-  change,
-});
 
 const choose = (rule: RuleName, update: Update | undefined, stage: Stage | null): Decision => ({
   rule,

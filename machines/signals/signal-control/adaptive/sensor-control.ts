@@ -2,18 +2,17 @@
  * Sensor-based control of one intersection. Decides whether a green is extended or ends, and which
  * stage follows. Pure helper functions for `phases.ts`.
  *
- * Adaptive control ignores the district's plan as long as sensors report, unless a fast road needs
- * its cycle (`kept-cycle.ts`). Following the plan while no vehicle was detected increased delay,
- * because the next vehicle would arrive just after a stage change had started.
+ * Each kind of control implements `Control`, and only proposes a change. The same layer runs above
+ * all of them: `decideChange` keeps the waiting limit, and `transition.ts` times every change.
  *
  * Minimum green, amber and red clearance always apply, regardless of the sensors. Each sequence
  * ends a few seconds ahead and is extended repeatedly, so a node or sensor failure cannot leave a
  * signal green for long.
  */
 
-import type { Intersection } from '../../../../protocol/district/district.ts';
+import type { Stage } from '../../../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../../../protocol/district/queries.ts';
-import { withRule } from '../../intersection-model/green-reasons.ts';
+import { type EndOf, withRule } from '../../intersection-model/green-reasons.ts';
 import { type GreenTimes, lastGreenOf } from '../../intersection-model/green-times.ts';
 import type { Green, GreenHold } from '../../intersection-model/stage-sequence.ts';
 import { cancelWalkEndsAfter, endWalksAtMinimum } from '../../intersection-model/walks.ts';
@@ -51,17 +50,61 @@ const EXTENSION_LEADS = 5;
  * time for sending a lamp sequence).
  */
 const EXTEND_WITHIN_LEADS = 3;
-/**
- * Actuated coordination never postpones a green. Its starts also stand if another plan is adopted
- * during the change, because they have been announced to vehicles.
- */
+/** Such starts also stand if another plan is adopted, because they have been announced to vehicles. */
 const NOT_POSTPONABLE = { postponedMs: GREEN_DELAY_MS_MAX };
 
+/** One way to choose the stages from a traffic estimate. */
+interface Control {
+  /** Proposes the change that begins now, if any. */
+  readonly decide: (update: Update) => Choice;
+  /** Proposes the change of a second ring while that of the first is in progress. */
+  readonly advance?: (update: Update) => Choice;
+  /** Returns why the greens of a change end, unless the proposal has recorded that. */
+  readonly explain?: (update: Update, change: { to: Stage; rule: string }) => EndOf;
+  /**
+   * True if the greens lie in the windows of the plan, which also times the walks. They then have no
+   * clearance hold, because it would shorten them.
+   */
+  readonly followsPlan: boolean;
+}
+
+/** Decides which change actuated coordination makes before the next sensor update, if any. */
+const followPlan = ({ state, current, atMs, nextAtMs }: Update): Choice => {
+  const cycle = findCycle(state);
+  // The next update may be late, so look slightly beyond it.
+  const untilOf = () => nextAtMs + TIMER_MARGIN_MS;
+  const { green = current, hold = { rule: 'plan' } } = cycle
+    ? advance(state, cycle, current, { atMs, untilOf })
+    : {};
+  return green === current
+    ? { change: null, ...hold }
+    : { change: { next: green, beginMs: atMs }, rule: 'plan' };
+};
+
+const CONTROLS = {
+  adaptive: {
+    decide: decideGreen,
+    explain: ({ view }, { rule }) => explainAdaptiveEnds(view, rule),
+    followsPlan: false,
+  },
+  actuated: {
+    decide: followActuation,
+    advance: advanceFreeRings,
+    explain: explainEnds,
+    followsPlan: false,
+  },
+  coordinated: { decide: followPlan, advance: followPlan, followsPlan: true },
+} satisfies Record<string, Control>;
+
+/** Returns the control that decides at every sensor update, unless the greens have fixed times. */
+export const findControl = (state: ControllerState): Control | undefined => {
+  if (state.sensorMode) return CONTROLS[state.sensorMode];
+  const isCoordinated = state.keepsCycle || state.intersection.control === 'coordinated';
+  return isCoordinated && isActuatedCoordination(state) ? CONTROLS.coordinated : undefined;
+};
+
 /** True if every sensor update decides whether the green is extended or ends. */
-export const isSensorDriven = (state: ControllerState): boolean =>
-  state.sensorMode !== undefined ||
-  ((state.intersection.control === 'coordinated' || !!state.keepsCycle) &&
-    isActuatedCoordination(state));
+export const isSensorDriven = (state: ControllerState): boolean => findControl(state) !== undefined;
 
 /**
  * A decision by sensor-based control to extend or end the current green. The lamp driver must
@@ -83,19 +126,18 @@ export const adaptGreen = (
   at: number,
   leadMs: number,
 ): SensorDecision | { readonly hold: GreenHold } | null => {
-  const update = state.current && createUpdate(state, state.current, at);
+  const control = findControl(state);
+  const update = control && state.current && createUpdate(state, state.current, at);
   if (!update) return null;
   const { current, atMs } = update;
   const { intersection } = state;
-  const isCoordinated = state.sensorMode === undefined;
-  const { change, rule, groups } = decideChange(update);
+  const { change, rule, groups } = decideChange(update, control.decide);
   const isDilemma = rule === 'dilemmaZone';
-  const planField = isCoordinated && planFieldOf(state);
   if (!change) {
     const hold = { rule, ...(groups && { groups }) };
     // A green that began under a plan has planned walk ends, which no longer apply.
     const open = { ...current, times: cancelWalkEndsAfter(intersection, current, atMs) };
-    const times = isCoordinated ? current.times : endWalksAtMinimum(intersection, open, atMs);
+    const times = control.followsPlan ? current.times : endWalksAtMinimum(intersection, open, atMs);
     const endOf = (all: GreenTimes, group: string) => lastGreenOf(all, group)?.untilMs;
     const hasNewWalkEnd = Object.keys(times).some(
       (group) => endOf(times, group) !== endOf(current.times, group),
@@ -111,15 +153,14 @@ export const adaptGreen = (
       untilMs,
       times,
       hold,
-      ...planField,
+      ...(control.followsPlan && planFieldOf(state)),
       ...(isDilemma && { dilemmaMs }),
     };
     return { current: extended, next: null, beforeMs: current.untilMs };
   }
   const next = {
-    ...withFirstEnd(intersection, explainChange(update, change, rule), leadMs),
-    ...planField,
-    ...(isCoordinated && !state.keepsCycle && NOT_POSTPONABLE),
+    ...startGreen(update, control, { change, rule, leadMs }),
+    ...(control.followsPlan && NOT_POSTPONABLE),
   };
   return {
     current: { ...current, untilMs: change.beginMs },
@@ -128,13 +169,11 @@ export const adaptGreen = (
   };
 };
 
-const decideChange = (update: Update): Choice => {
-  const { sensorMode } = update.state;
-  if (sensorMode === 'adaptive') return decideGreen(update);
-  const follow = sensorMode === undefined ? followPlan : followActuation;
+/** Follows what `decide` proposes, unless a transit extension or the waiting limit overrules it. */
+export const decideChange = (update: Update, decide: Control['decide']): Choice => {
   const chosen = isExtendedForTransit(update)
     ? { change: null, rule: 'transitExtension' }
-    : follow(update);
+    : decide(update);
   const change = keepWaitingLimit(update, chosen.change);
   return change === chosen.change ? chosen : begin('waitingLimit', change);
 };
@@ -148,13 +187,23 @@ const limitEndMs = ({ stage, times }: StartedGreen, untilMs: number): number => 
   return endsMs.length > 0 ? Math.min(untilMs, Math.max(...endsMs)) : untilMs;
 };
 
-/** Gives a new green a provisional end, which later sensor updates extend. */
-const withFirstEnd = (intersection: Intersection, green: StartedGreen, leadMs: number): Green => {
+/**
+ * Returns the green after a change, with the reasons for it and a provisional end, which later sensor
+ * updates extend.
+ */
+const startGreen = (
+  update: Update,
+  { explain, followsPlan }: Control,
+  { change: { next }, rule, leadMs }: { change: DueChange; rule: string; leadMs: number },
+): Green => {
+  const { intersection } = update.state;
+  const green = withRule(next, rule, explain?.(update, { to: next.stage, rule }));
   const { stage, fromMs, times } = green;
   const greenMs = Math.max(plannedMinGreenMs(intersection, stage), EXTENSION_LEADS * leadMs);
   // A continuing walk can end before the stage starts, which still needs time to send the next one.
   const untilMs = Math.max(limitEndMs(green, fromMs + greenMs), fromMs + STAGE_MS_MIN);
-  return { stage, fromMs, times, untilMs, hold: { rule: 'minimumGreen' } };
+  const planField = followsPlan && planFieldOf(update.state);
+  return { stage, fromMs, times, untilMs, hold: { rule: 'minimumGreen' }, ...planField };
 };
 
 /**
@@ -166,39 +215,10 @@ export const advanceChange = (
   next: Green,
   { at, leadMs }: { readonly at: number; readonly leadMs: number },
 ): Green | null => {
-  const isActuated = isSensorDriven(state) && state.sensorMode !== 'adaptive';
-  const update = isActuated ? createUpdate(state, next, at) : null;
+  const control = findControl(state);
+  const update = control?.advance && createUpdate(state, next, at);
   if (!update) return null;
-  const isCoordinated = state.sensorMode === undefined;
-  const { change, rule } = (isCoordinated ? followPlan : advanceFreeRings)(update);
+  const { change, rule } = control.advance(update);
   if (!change || latenessOf(update, change) > 0) return null;
-  return {
-    ...withFirstEnd(state.intersection, explainChange(update, change, rule), leadMs),
-    ...(isCoordinated && planFieldOf(state)),
-    ...(state.keepsCycle ? { postponedMs: next.postponedMs ?? 0 } : NOT_POSTPONABLE),
-  };
-};
-
-/** Decides which change actuated coordination makes before the next sensor update, if any. */
-const followPlan = ({ state, current, atMs, nextAtMs }: Update): Choice => {
-  const cycle = findCycle(state);
-  // The next update may be late, so look slightly beyond it.
-  const untilOf = () => nextAtMs + TIMER_MARGIN_MS;
-  const { green = current, hold = { rule: 'plan' } } = cycle
-    ? advance(state, cycle, current, { atMs, untilOf })
-    : {};
-  return green === current
-    ? { change: null, ...hold }
-    : { change: { next: green, beginMs: atMs }, rule: 'plan' };
-};
-
-/** Records in the next green why it begins, and why each green before it ends. */
-const explainChange = (update: Update, { next }: DueChange, rule: string): StartedGreen => {
-  const { state, view } = update;
-  if (state.sensorMode === undefined) return withRule(next, rule);
-  const endOf =
-    state.sensorMode === 'adaptive'
-      ? explainAdaptiveEnds(view, rule)
-      : explainEnds(update, { to: next.stage, rule });
-  return withRule(next, rule, endOf);
+  return { ...startGreen(update, control, { change, rule, leadMs }), ...NOT_POSTPONABLE };
 };

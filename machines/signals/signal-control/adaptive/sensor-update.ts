@@ -6,10 +6,12 @@
 import type { Stage } from '../../../../protocol/district/district.ts';
 import type { Overlap } from '../../../../protocol/district/overlaps.ts';
 import { greenGroupsOf } from '../../../../protocol/district/queries.ts';
+import { DEFAULT_DILEMMA_EXTENSION_S } from '../../../../protocol/district/signal-rules.ts';
 import { hasGreenAfter, openGreenOf } from '../../intersection-model/green-times.ts';
 import type { Green } from '../../intersection-model/stage-sequence.ts';
 import { timingTableOf } from '../../intersection-model/timing-table.ts';
 import { endWalksAtMinimum, isWalkEnding, WALK_MARGIN_MS } from '../../intersection-model/walks.ts';
+import { catchesVehicle } from '../actuated/dilemma-zone.ts';
 import { applyFreeTiming } from '../actuated/free-operation.ts';
 import { listBlockedGroups } from '../planner/congestion-policy.ts';
 import type { TimedView, TrafficView } from '../planner/planner-input.ts';
@@ -167,4 +169,20 @@ export const keepWaitingLimit = (update: Update, chosen: DueChange | null): DueC
   const { state, current, atMs } = update;
   if (latenessOf(update, chosen) === 0) return chosen;
   return timeUrgentChange(state, current, { atMs, untilMs: atMs });
+};
+
+/** True if a change would catch a vehicle in its dilemma zone, and the stage has extension time left. */
+export const needsDilemmaExtension = (
+  { view, current, atMs }: Update,
+  { next }: DueChange,
+): boolean => {
+  const { dilemmaExtensionS = DEFAULT_DILEMMA_EXTENSION_S } = view.intersection;
+  const canExtend = (current.dilemmaMs ?? 0) / 1000 + view.expected.stepS <= dilemmaExtensionS;
+  const endOf = (group: string) => {
+    const endMs = next.times[group]?.findLast(({ untilMs }) => untilMs !== null)?.untilMs ?? 0;
+    const continues = openGreenOf(next.times, group)?.fromMs === endMs;
+    const ends = openGreenOf(current.times, group) && endMs >= atMs && !continues;
+    return ends ? (endMs - atMs) / 1000 : undefined;
+  };
+  return canExtend && catchesVehicle(view, endOf);
 };

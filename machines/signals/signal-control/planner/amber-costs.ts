@@ -1,15 +1,14 @@
 /**
  * Gives the planner the cost of ending a fast through green whose sensors do not cover the dilemma
- * zone. Pure helper functions for `planner-input.ts`.
+ * zone, under a plan that coordinates no signal group. Pure helper functions for `planner-input.ts`.
  *
  * The reference is the district's plan. It shows each approach one amber in a cycle, so of random
  * arrivals it catches 3 s divided by the cycle. The price of a caught driver rises as the estimated
  * share (`dilemma-exposure.ts`) approaches that one, like the multiplier of a constraint. An
  * intersection that stays well below it pays almost nothing.
  *
- * An amber costs its drivers, so the planner puts it into a gap between announced platoons. A longer
- * green also postpones all later ambers, which no plan contains. Each second of green therefore saves
- * the drivers that the reference catches in one second.
+ * A longer green postpones all later ambers, which no plan contains. Each second of green therefore
+ * saves the drivers that the reference catches in one second.
  *
  * Rejected alternatives, which added more delay for the same share: a rule that holds the green, and
  * a cost for restarting a green within a plan.
@@ -18,13 +17,8 @@ import { sumOf } from '../../../../protocol/arithmetic.ts';
 import type { Stage } from '../../../../protocol/district/district.ts';
 import { DILEMMA_ZONE_S } from '../../intersection-model/fast-movements.ts';
 import { lampIn } from '../../intersection-model/green-times.ts';
-import {
-  AMBER_SAVING_S_MAX,
-  AMBER_WEIGHT,
-  LATER_AMBER_FACTOR,
-} from '../../intersection-model/tuning.ts';
+import { AMBER_SAVING_S_MAX, AMBER_WEIGHT } from '../../intersection-model/tuning.ts';
 import type { TrafficEstimate } from '../../vehicle-detection/lanes/traffic-estimate.ts';
-import { findFactors } from '../../vehicle-detection/unseen/dilemma-exposure.ts';
 import type { StageTable } from './stage-table.ts';
 
 export interface AmberCost {
@@ -53,14 +47,9 @@ export const listAmberCosts = (
   const flowPerS = sumOf(dilemma.groups.map(({ perS }) => perS));
   return dilemma.groups
     .filter(({ group }) => lampIn(stage, group))
-    .map(({ group, perS }) => {
-      const factors = findFactors(dilemma, group);
-      const laterFactor = factors ? LATER_AMBER_FACTOR : 1;
-      const costAt = (endS: number) => {
-        const caughtS = cycleS * (factors?.[Math.round(endS)] ?? laterFactor);
-        const unsavedS = Math.max(0, AMBER_SAVING_S_MAX - endS);
-        return ((weight * perS) / flowPerS) * (caughtS + unsavedS);
-      };
-      return { group: table.groups.get(group) ?? 0, costAt };
-    });
+    .map(({ group, perS }) => ({
+      group: table.groups.get(group) ?? 0,
+      costAt: (endS) =>
+        ((weight * perS) / flowPerS) * (cycleS + Math.max(0, AMBER_SAVING_S_MAX - endS)),
+    }));
 };

@@ -154,7 +154,7 @@ const selectNearVehicles = (coming: Lanes): Lanes =>
   }));
 
 /** Returns the lanes with the vehicles that neighbours have announced behind the detected ones. */
-const withAnnounced = (lanes: Lanes, coming: Lanes): Lanes => [
+export const withAnnounced = (lanes: Lanes, coming: Lanes): Lanes => [
   ...lanes.map((row) => {
     const announced = coming.find(({ lane }) => lane === row.lane);
     return announced ? { ...row, vehicles: [...row.vehicles, ...announced.vehicles] } : row;

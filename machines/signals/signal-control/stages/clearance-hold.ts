@@ -11,7 +11,6 @@ import {
 } from '../../intersection-model/green-times.ts';
 import type { Green } from '../../intersection-model/stage-sequence.ts';
 import { timingTableOf } from '../../intersection-model/timing-table.ts';
-import { SATURATED } from '../../intersection-model/tuning.ts';
 import type { TrafficEstimate } from '../../vehicle-detection/lanes/traffic-estimate.ts';
 import { type ControllerState, TIMER_MARGIN_MS } from './splits.ts';
 import { COMMAND_LEAD_MS } from './stage-change.ts';
@@ -61,7 +60,7 @@ export const delayForClearance = (
   const heldMs = Math.max(0, ...starting.map((id) => startOf(times, id) - startOf(next.times, id)));
   // The limit applies to each green and to the stage, because forecasts promise both.
   const postponedMs = (next.postponedMs ?? 0) + Math.max(heldMs, delayMs);
-  if (heldMs === 0 || postponedMs > findHoldLimitMs(state)) return null;
+  if (heldMs === 0 || postponedMs > GREEN_DELAY_MS_MAX) return null;
   const [fromMs, untilMs] = [next.fromMs + delayMs, next.untilMs + delayMs];
   const delayed = { ...next, fromMs, untilMs, times, postponedMs };
   const soonest = { atMs: at, untilMs: fromMs + stepS * 1000 };
@@ -70,15 +69,6 @@ export const delayForClearance = (
   );
   return isStartLate || computeLatenessMs(state, delayed, soonest) > 0 ? null : delayed;
 };
-
-/**
- * Within a cycle, the hold shortens the next greens. At a saturated signal, their ambers would then
- * cut moving queues, which puts more drivers into the dilemma zone than the plan does.
- */
-const findHoldLimitMs = ({ keepsCycle, expected }: ControllerState): number =>
-  keepsCycle && expected?.lanes.some(({ vehicles }) => vehicles.length >= SATURATED.vehicles)
-    ? SATURATED.holdMs
-    : GREEN_DELAY_MS_MAX;
 
 interface Change {
   readonly times: GreenTimes;

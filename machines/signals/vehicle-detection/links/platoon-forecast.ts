@@ -16,8 +16,7 @@
  * forecast can therefore delay a detected vehicle no longer than real traffic could. Without
  * forecasts, the planner uses the detected vehicles and the measured flows.
  *
- * The ambers of fast roads are also placed in announced gaps (`dilemma-exposure.ts`). A false
- * gap can therefore put more drivers into the dilemma zone, but shortens no amber.
+ * Within a kept cycle, an announced vehicle can only keep a green from ending before its force-off.
  *
  * Rejected alternatives: looking further ahead without main-street priority, which added delay and
  * saved hardly any stops; and ignoring forecasts once a vehicle has waited a minute, which lost much
@@ -145,35 +144,29 @@ const listInflows = (
       linkFlows,
       arrivalsPerS: linkFlows.reduce((sum, one) => sum + one.perS, 0),
       rangeS,
-      travelS,
       etasS: platoon.departMs.map((ms) => (ms - at) / 1000 + travelS),
     };
   });
 
 /**
- * Returns the arrivals of each signal group at each of `timesS`, as multiples of its mean flow, if its
- * upstream neighbour sends forecasts. The share that the neighbour does not announce arrives evenly.
- * Times beyond the travel time of the link are omitted, because their vehicles have yet to leave.
+ * Returns the present arrivals of each signal group, as a multiple of its mean flow, if its upstream
+ * neighbour sends forecasts. The share that the neighbour does not announce arrives evenly.
  */
 export const forecastArrivalFactors = (
   platoons: readonly Platoon[],
   neighbourhood: Neighbourhood,
   observation: Observation,
-  timesS: readonly number[],
-): ReadonlyMap<string, readonly number[]> => {
+): ReadonlyMap<string, number> => {
   const current = platoons.filter(
     ({ receivedMs }) => observation.at - receivedMs < SILENT_AFTER_MS,
   );
   const inflows = listInflows(current, neighbourhood, observation);
   return new Map(
-    inflows.flatMap(({ platoon: { perS }, linkFlows, arrivalsPerS, etasS, travelS }) => {
+    inflows.flatMap(({ platoon: { perS }, linkFlows, arrivalsPerS, etasS }) => {
       const share = Math.min(1, perS / arrivalsPerS);
-      const knownS = timesS.filter((atS) => atS === 0 || atS <= travelS - PLATOON_SPREAD_S);
-      const factors = knownS.map((atS) => {
-        const arriving = etasS.filter((etaS) => Math.abs(etaS - atS) < PLATOON_SPREAD_S).length;
-        return 1 - share + (share * arriving) / (2 * PLATOON_SPREAD_S * perS);
-      });
-      return linkFlows.map(({ group }) => [group, factors] as const);
+      const arriving = etasS.filter((etaS) => Math.abs(etaS) < PLATOON_SPREAD_S).length;
+      const factor = 1 - share + (share * arriving) / (2 * PLATOON_SPREAD_S * perS);
+      return linkFlows.map(({ group }) => [group, factor] as const);
     }),
   );
 };

@@ -2,9 +2,8 @@
  * Estimates the share of fast through traffic that meets the amber in its dilemma zone, on the
  * approaches whose sensors do not reach that far. Pure helper functions for `estimate-completion.ts`.
  *
- * An amber catches the arrivals of three seconds. They are the mean flow, unless the upstream
- * neighbour has announced a platoon or a gap. The stop line says nothing about them: in SUMO, an
- * amber caught as many drivers after a gap there as during a moving queue.
+ * An amber catches three seconds of the mean flow. The stop line says nothing about these arrivals:
+ * in SUMO, an amber caught as many drivers after a gap there as during a moving queue.
  *
  * A low count is evidence of light traffic only if every lane has sensors that have shown that they
  * work. Any other group is *unmeasured*, and counts as busy.
@@ -12,22 +11,16 @@
 import { sumOf } from '../../../../protocol/arithmetic.ts';
 import { isGreen, type Lamps } from '../../../../protocol/cabinet/lamp.ts';
 import type { SensorFrame } from '../../../../protocol/cabinet/sensor-readings.ts';
+import type { Intersection } from '../../../../protocol/district/district.ts';
 import { DILEMMA_ZONE } from '../../../../protocol/district/signal-rules.ts';
 import { DILEMMA_ZONE_S, fastMovementsOf } from '../../intersection-model/fast-movements.ts';
 import { freeSpeedOf } from '../../intersection-model/lane-index.ts';
 import {
-  ANNOUNCED_S_MAX,
-  BUSY_APPROACH_VPH,
   DILEMMA_DECAY_S,
   DILEMMA_REACH_SHARE,
-  UNANNOUNCED_SHARE,
+  UNMEASURED_APPROACH_VPH,
 } from '../../intersection-model/tuning.ts';
 import type { TrafficEstimate } from '../lanes/traffic-estimate.ts';
-import {
-  forecastArrivalFactors,
-  type Neighbourhood,
-  type Platoon,
-} from '../links/platoon-forecast.ts';
 import { type Diagnosis, isMeasuring } from '../readings/sensor-diagnostics.ts';
 import { findRangeM } from '../readings/sensor-range.ts';
 
@@ -45,29 +38,21 @@ export interface DilemmaExposure {
 export const initialDilemmaExposure: DilemmaExposure = { exposed: [], drivers: 0, vehicles: 0 };
 
 interface Observation {
-  readonly at: number;
   readonly read: SensorFrame;
   readonly lamps: Lamps;
   readonly expected: Pick<TrafficEstimate, 'flows'>;
-  readonly platoons: readonly Platoon[];
   readonly diagnosis: Pick<Diagnosis, 'sensors' | 'forced' | 'recalled'>;
   /** The time over which the flows have been averaged. */
   readonly observedS: number;
 }
 
-/** The arrival times of the drivers that an amber would catch now, and in each further second. */
-const ARRIVALS_S = Array.from(
-  { length: ANNOUNCED_S_MAX },
-  (_, inS) => inS + DILEMMA_ZONE.fromS + DILEMMA_ZONE_S / 2,
-);
-
 /** Returns the exposure after one sensor update, and the field of the estimate that describes it. */
 export const updateDilemmaExposure = (
   previous: DilemmaExposure,
-  neighbourhood: Neighbourhood,
+  intersection: Intersection,
   observation: Observation,
 ): { exposure: DilemmaExposure; estimate: Pick<TrafficEstimate, 'dilemma'> } => {
-  const { groups, unmeasured } = listUnseenGroups(neighbourhood, observation);
+  const { groups, unmeasured } = listUnseenGroups(intersection, observation);
   const flowPerS = sumOf(groups.map(({ perS }) => perS));
   if (flowPerS === 0) return { exposure: initialDilemmaExposure, estimate: {} };
   const { read, lamps } = observation;
@@ -75,37 +60,22 @@ export const updateDilemmaExposure = (
   const kept = 1 - read.stepS / DILEMMA_DECAY_S;
   const drivers = kept * previous.drivers + sumOf(ended.map((one) => one.drivers));
   const vehicles = kept * previous.vehicles + read.stepS * flowPerS;
-  const announced = listAnnouncedGroups(neighbourhood, observation);
   const exposed = groups
     .filter(({ group }) => isGreen(lamps[group]))
-    .map(({ group, perS }) => ({
-      group,
-      drivers: perS * DILEMMA_ZONE_S * (findFactors({ announced }, group)?.[0] ?? 1),
-    }));
+    .map(({ group, perS }) => ({ group, drivers: perS * DILEMMA_ZONE_S }));
   return {
     exposure: { exposed, drivers, vehicles },
     estimate: {
-      dilemma: {
-        share: drivers / vehicles,
-        groups,
-        announced,
-        ...(unmeasured.length > 0 && { unmeasured }),
-      },
+      dilemma: { share: drivers / vehicles, groups, ...(unmeasured.length > 0 && { unmeasured }) },
     },
   };
 };
-
-type Dilemma = NonNullable<TrafficEstimate['dilemma']>;
-
-/** Returns the announced arrivals of a signal group, if a neighbour announces them. */
-export const findFactors = ({ announced }: Pick<Dilemma, 'announced'>, group: string) =>
-  announced.find((one) => one.group === group)?.factors;
 
 /**
  * Lists the fast through groups whose sensors do not cover the dilemma zone, and those among them whose
  * flow is unknown.
  */
-const listUnseenGroups = ({ intersection }: Neighbourhood, observation: Observation) => {
+const listUnseenGroups = (intersection: Intersection, observation: Observation) => {
   const { read, expected, observedS } = observation;
   const reachS = DILEMMA_REACH_SHARE * DILEMMA_ZONE.untilS;
   const unseen = new Set<string>();
@@ -123,7 +93,7 @@ const listUnseenGroups = ({ intersection }: Neighbourhood, observation: Observat
     .filter(({ group }) => unseen.has(group))
     .map(({ group, perS }) => ({
       group,
-      perS: unmeasured.has(group) ? Math.max(perS, BUSY_APPROACH_VPH.left / 3600) : perS,
+      perS: unmeasured.has(group) ? Math.max(perS, UNMEASURED_APPROACH_VPH / 3600) : perS,
     }));
   return { groups, unmeasured: [...unmeasured] };
 };
@@ -144,12 +114,3 @@ const isLaneMeasured = (lane: string, group: string, { read, diagnosis }: Observ
     !lost.some(({ groups }) => groups.includes(group))
   );
 };
-
-/** A link that is shorter than the dilemma zone announces nothing in time. */
-const listAnnouncedGroups = (neighbourhood: Neighbourhood, observation: Observation) =>
-  [...forecastArrivalFactors(observation.platoons, neighbourhood, observation, ARRIVALS_S)]
-    .filter(([, factors]) => factors.length > 0)
-    .map(([group, factors]) => ({
-      group,
-      factors: factors.map((factor) => UNANNOUNCED_SHARE + (1 - UNANNOUNCED_SHARE) * factor),
-    }));

@@ -8,20 +8,16 @@ import { junction, traffic } from './traffic-estimates.ts';
 const [main, side] = junction.stages as [Stage, Stage];
 /** A cycle of 100 s catches 3 % of random arrivals. */
 const CYCLE_S = 100;
-const listFactors = (factorAt: (inS: number) => number) =>
-  Array.from({ length: 21 }, (_, inS) => factorAt(inS));
 
 interface Situation {
   readonly share: number;
-  readonly factors?: number[];
   readonly waiting?: number;
   readonly overdue?: string[];
   readonly isFree?: boolean;
 }
 
-const choose = ({ share, factors, waiting = 2, overdue = [], isFree }: Situation) => {
-  const announced = factors ? [{ group: 'a', factors }] : [];
-  const dilemma = { share, groups: [{ group: 'a', perS: 0.3 }], announced };
+const choose = ({ share, waiting = 2, overdue = [], isFree }: Situation) => {
+  const dilemma = { share, groups: [{ group: 'a', perS: 0.3 }] };
   const expected = traffic([], new Array(waiting).fill(0), { dilemma, overdue });
   const own = { id: junction.id, offsetS: 0, splits: [], ...(isFree && { free: true as const }) };
   const plan = { id: 'day', cycleS: CYCLE_S, intersections: [own] };
@@ -35,16 +31,6 @@ test.each<[string, Situation, Stage | null]>([
   ['serves a queue that outweighs the amber', { share: 0.021, waiting: 20 }, side],
   ['serves a long wait at any share', { share: 0.5, overdue: ['b'] }, side],
   ['puts no price on the ambers of a free signal', { share: 0.5, isFree: true }, side],
-  [
-    'lets an announced platoon pass',
-    { share: 0.016, factors: listFactors((inS) => (inS < 8 ? 2 : 0.25)) },
-    null,
-  ],
-  [
-    'ends the green in an announced gap at the same share',
-    { share: 0.016, factors: listFactors((inS) => (inS < 8 ? 0.25 : 2)) },
-    side,
-  ],
 ])('the planner %s', (_, situation, stage) => {
   expect(choose(situation)).toBe(stage);
 });

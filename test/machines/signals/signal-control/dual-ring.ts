@@ -169,5 +169,5 @@ export const runSignals = (intersection: Intersection, run: Run) => {
         return greens.length > 0 ? [[id, greens.join(' ')]] : [];
       }),
     );
-  return { history, periodsOf, cycleAt };
+  return { history, periodsOf, cycleAt, mode: runner.snapshot.context.mode };
 };

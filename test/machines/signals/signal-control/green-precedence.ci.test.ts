@@ -3,14 +3,10 @@
  * they lead to different greens, and the winner is the one whose green follows when both are present.
  */
 import { expect, test } from 'vitest';
-import {
-  decideGreen,
-  GREEN_RULES,
-  type RuleName,
-} from '../../../../machines/signals/signal-control/adaptive/green-rules.ts';
+import { GREEN_RULES } from '../../../../machines/signals/signal-control/adaptive/green-rules.ts';
 import type { Stage } from '../../../../protocol/district/district.ts';
 import { crossing, fromStages, vehicles } from './dual-ring.ts';
-import { createUpdateAfter } from './green-decision.ts';
+import { createUpdateAfter, decideUpdate } from './green-decision.ts';
 import { traffic } from './traffic-estimates.ts';
 
 const GREEN_S = 40;
@@ -76,7 +72,7 @@ const decide = (situation: Situation) => {
   });
   const ended = [{ lamp: 'green', fromMs: 0, sinceMs: 0, untilMs: 7000 } as const];
   const current = { ...update.current, extendedUntilMs, times: { ...update.current.times, ended } };
-  const { rule, change } = decideGreen({
+  const { rule, change } = decideUpdate({
     ...update,
     current,
     state: { ...update.state, current, startedMs },
@@ -89,8 +85,12 @@ const decide = (situation: Situation) => {
 
 const HOLD = { requestedStage: 'main+back+free+ended' };
 
+/** The rules of every control, which rank above those of the planner. */
+const SHARED_RULES = ['waitingLimit', 'transitExtension'] as const;
+const RULES = [...SHARED_RULES, ...GREEN_RULES.map(({ name }) => name)];
+
 /** The causes of each rule, with the green that they lead to. */
-const CAUSES: Record<RuleName, Record<string, readonly [Situation, string]>> = {
+const CAUSES: Record<(typeof RULES)[number], Record<string, readonly [Situation, string]>> = {
   waitingLimit: { limit: [{ startedMs: -135_000 }, 'minor'] },
   transitExtension: { extension: [{ lanes: SIDE, extendedUntilMs: 45_000 }, 'holds'] },
   minimumGreen: { minimum: [{ lanes: SIDE, minGreenS: 44 }, 'holds'] },
@@ -119,7 +119,7 @@ const CAUSES: Record<RuleName, Record<string, readonly [Situation, string]>> = {
   planner: { nobody: [{}, 'holds'], traffic: [{ lanes: SIDE }, 'side'] },
 };
 
-const causes = GREEN_RULES.flatMap(({ name: rule }, rank) =>
+const causes = RULES.flatMap((rule, rank) =>
   Object.entries(CAUSES[rule]).map(([name, [situation, green]]) => ({
     name,
     rule,

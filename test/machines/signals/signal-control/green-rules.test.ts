@@ -1,13 +1,12 @@
 /** The rule that decides an adaptive green gives its name, and the signal forecast uses the same rules. */
 import { expect, test } from 'vitest';
 import { endWalksAtMinimum } from '../../../../machines/signals/intersection-model/walks.ts';
-import { decideGreen } from '../../../../machines/signals/signal-control/adaptive/green-rules.ts';
 import type { TrafficView } from '../../../../machines/signals/signal-control/planner/planner-input.ts';
 import { rollOutSensorControl } from '../../../../machines/signals/signal-forecast/sensor-rollout.ts';
 import type { TrafficEstimate } from '../../../../machines/signals/vehicle-detection/lanes/traffic-estimate.ts';
 import type { Stage } from '../../../../protocol/district/district.ts';
 import { crossing, fromStages, vehicles } from './dual-ring.ts';
-import { createUpdateAfter, decideAfter } from './green-decision.ts';
+import { createUpdateAfter, decideAfter, decideUpdate } from './green-decision.ts';
 import { traffic } from './traffic-estimates.ts';
 import { timing } from './two-stage-intersection.ts';
 
@@ -107,7 +106,7 @@ test.each([
 test('transitExtension holds a green that was extended for a bus', () => {
   const update = createUpdateAfter(15, viewOf({ lanes: side }));
   const current = { ...update.current, extendedUntilMs: 20_000 };
-  expect(decideGreen({ ...update, current })).toMatchObject({
+  expect(decideUpdate({ ...update, current })).toMatchObject({
     rule: 'transitExtension',
     change: null,
   });
@@ -115,7 +114,7 @@ test('transitExtension holds a green that was extended for a bus', () => {
 
 test('waitingLimit ends a green although nobody is detected, and a bus holds it', () => {
   const update = createUpdateAfter(175, viewOf({}, bus('main')));
-  const { rule, change } = decideGreen({ ...update, state: { ...update.state, startedMs: 0 } });
+  const { rule, change } = decideUpdate({ ...update, state: { ...update.state, startedMs: 0 } });
   expect([rule, change?.next.stage.id]).toEqual(['waitingLimit', 'side']);
 });
 
@@ -126,7 +125,7 @@ test.each([
   const update = createUpdateAfter(25, viewOf(estimate, { stage: first, walks: ['walk'] }));
   const walk = [{ lamp: 'green', fromMs: 0, sinceMs: 0, untilMs: 7000 } as const];
   const current = { ...update.current, times: { ...update.current.times, walk } };
-  const { rule, change } = decideGreen({ ...update, current });
+  const { rule, change } = decideUpdate({ ...update, current });
   expect([rule, change?.next.times['walk']?.at(-1)?.fromMs]).toEqual(['pedestrianRecycle', 25_000]);
 });
 
@@ -155,6 +154,6 @@ test.each([6, 7, 8, 20])(
   (greenS) => {
     const update = createUpdateAfter(greenS, viewOf({ lanes: side }, { stage: first }));
     const times = endWalksAtMinimum(intersection, update.current, 0);
-    expect(decideGreen({ ...update, current: { ...update.current, times } }).change).toBeNull();
+    expect(decideUpdate({ ...update, current: { ...update.current, times } }).change).toBeNull();
   },
 );

@@ -1,4 +1,4 @@
-/** Adaptive control keeps the plan's cycle where nothing reports the arrivals of a fast approach. */
+/** Adaptive control keeps the plan's cycle on a fast road, and adapts the greens within it. */
 import { expect, test } from 'vitest';
 import type { TrafficEstimate } from '../../../../machines/signals/vehicle-detection/lanes/traffic-estimate.ts';
 import type { Group, Intersection } from '../../../../protocol/district/district.ts';
@@ -20,37 +20,46 @@ const plan = {
 };
 /** As in an import, the main street has no stated maximum green. */
 const UNLIMITED = { assumedMaxGreenS: 40 };
+/** A through lane of 45 mph, which has the name of its signal group. */
+const fastLane = (from: string): Partial<Group> => ({
+  speedMps: 20,
+  movements: [{ link: 0, from, to: 'exit', direction: 's' }],
+});
+const FAST_MAIN = { ...UNLIMITED, ...fastLane('2') };
 const adaptive = (changes?: Record<string, Partial<Group>>): Intersection => ({
-  ...dualRing({ 2: UNLIMITED, 6: UNLIMITED, ...changes }),
+  ...dualRing({ 2: FAST_MAIN, 6: UNLIMITED, ...changes }),
   control: 'adaptive',
 });
-/** A neighbour announces a gap in these seconds of each cycle, and else a platoon. */
-const announce = (group: string, second: number, [fromS, untilS] = [0, 0]) => ({
-  group,
-  factors: Array.from({ length: 45 }, (_, inS) => {
-    const atS = (second + inS) % 100;
-    return atS >= fromS && atS < untilS ? 0.25 : 1.5;
-  }),
+const flows = (mainVph: number, sideVph = 0) => [
+  { group: '2', perS: mainVph / 3600 },
+  { group: '4', perS: sideVph / 3600 },
+];
+/** The main street has detectors only at its stop line. */
+const AT_STOP_LINE = { share: 0, groups: flows(1080).slice(0, 1) };
+const arriving = (group: string, ...etasS: number[]) => ({
+  lane: group,
+  vehicles: etasS.map((etaS) => ({ groups: [group], etaS, waitedS: 0 })),
 });
-/** The estimate of a signal at which only this group is fast, and has traffic. */
-const fast = (group: string, vph: number, ...announced: ReturnType<typeof announce>[]) => {
-  const flows = [{ group, perS: vph / 3600 }];
-  return { flows, dilemma: { share: 0, groups: flows, announced } };
-};
 const queue = (group: string, length = 1, waitedS = 0) => ({
   lane: group,
   vehicles: Array.from({ length }, () => ({ groups: [group], etaS: 0, waitedS })),
 });
 
+type Options = Partial<Run> & { intersection?: Intersection; hasAdvanceLoops?: true };
+
 const run = (
   estimate: (second: number) => Partial<TrafficEstimate>,
-  { intersection = adaptive(), ...rest }: Partial<Run> & { intersection?: Intersection } = {},
+  { intersection = adaptive(), hasAdvanceLoops, ...rest }: Options = {},
 ) =>
   runSignals(intersection, {
     plan,
     traffic: () => ['4'],
     seconds: 400,
-    estimate: (second) => ({ ...fast('2', 1080), ...estimate(second) }),
+    estimate: (second) => ({
+      flows: flows(1080),
+      ...(!hasAdvanceLoops && { dilemma: AT_STOP_LINE }),
+      ...estimate(second),
+    }),
     ...rest,
   });
 
@@ -62,83 +71,54 @@ const listMainEndsS = ({ periodsOf }: ReturnType<typeof run>) =>
 const YIELD_POINTS_S = [154, 254, 354];
 const bothWait = () => ['2', '4'];
 
-test('a fast approach that nobody announces gets one amber in each cycle', () => {
-  expect(listMainEndsS(run(() => ({}), { traffic: bothWait }))).toEqual(YIELD_POINTS_S);
-});
-
-/** The side street has one lane, which serves 360 vehicles an hour in the plan's cycle. */
-const withLane = adaptive({
-  4: { maxGreenS: 20, movements: [{ link: 0, from: 'side', to: 'exit', direction: 's' }] },
-});
-
-test('a fast side street keeps the cycle while its maximum green serves it', () => {
-  const options = { intersection: withLane, traffic: bothWait };
-  expect(listMainEndsS(run(() => fast('4', 240), options))).toEqual(YIELD_POINTS_S);
+test.each<[string, Intersection]>([
+  ['its main street is fast', adaptive()],
+  ['only its side street is fast', adaptive({ 2: UNLIMITED, 4: fastLane('4') })],
+  ['the main street has a stated maximum', adaptive({ 2: fastLane('2') })],
+])('a signal keeps the cycle and the offset of its plan if %s', (_, intersection) => {
+  const result = run(() => ({}), { traffic: bothWait, intersection });
+  expect([listMainEndsS(result), result.mode.cycle]).toEqual([YIELD_POINTS_S, 'fastRoad']);
 });
 
 const { coordinated: _, ...pretimed } = plan;
 
-test.each<[string, Parameters<typeof run>[0], Parameters<typeof run>[1]]>([
-  ['every fast approach is announced', (atS) => fast('2', 1080, announce('2', atS)), {}],
-  ['the fast approach fills its maximum green', () => fast('4', 340), { intersection: withLane }],
-  ['the main street has a stated maximum', () => ({}), { intersection: adaptive({ 2: {} }) }],
-  [
-    'the waiting limit is shorter than the cycle',
-    () => ({}),
-    { intersection: { ...adaptive(), maxWaitS: 99 } },
-  ],
-  ['the plan coordinates no signal group', () => ({}), { plan: pretimed }],
-  [
-    'pedestrians have priority',
-    () => ({}),
-    { intersection: { ...adaptive(), pedestrianPriority: true } },
-  ],
-])('the planner is free of the cycle if %s', (_, estimate, options) => {
-  const endsS = listMainEndsS(run(estimate, { traffic: bothWait, ...options }));
-  expect(endsS.length).toBeGreaterThan(YIELD_POINTS_S.length);
+test.each<[string, Options]>([
+  ['slowStreet', { intersection: adaptive({ 2: UNLIMITED }) }],
+  ['freePlan', { plan: { ...plan, free: true } }],
+  ['pedestrianPriority', { intersection: { ...adaptive(), pedestrianPriority: true } }],
+  ['uncoordinated', { plan: pretimed }],
+])('the planner is free of the cycle, and reports %s', (reason, options) => {
+  const result = run(() => ({}), { traffic: bothWait, ...options });
+  expect(listMainEndsS(result).length).toBeGreaterThan(YIELD_POINTS_S.length);
+  expect(result.mode.cycle).toBe(reason);
 });
 
-const unmeasured = ({ flows, dilemma }: ReturnType<typeof fast>) => ({
-  flows,
-  dilemma: { ...dilemma, unmeasured: flows.map(({ group }) => group) },
-});
-
-test.each<[string, Parameters<typeof run>[0], Parameters<typeof run>[1]]>([
-  [
-    'an approach that nobody announces has no counted traffic',
-    (atS) => {
-      const { dilemma } = fast('2', 1080, announce('2', atS));
-      return { dilemma: { ...dilemma, groups: [...dilemma.groups, { group: '6', perS: 0 }] } };
-    },
-    {},
-  ],
-  [
-    'an announced approach is unmeasured',
-    (atS) => unmeasured(fast('2', 900, announce('2', atS))),
-    {},
-  ],
-  [
-    'only a presumed flow fills a maximum green',
-    () => unmeasured(fast('4', 1200)),
-    { intersection: withLane },
-  ],
-])('a signal keeps the cycle if %s', (_, estimate, options) => {
-  expect(listMainEndsS(run(estimate, { traffic: bothWait, ...options }))).toEqual(YIELD_POINTS_S);
-});
-
-test('a signal returns to the cycle when its neighbour falls silent', () => {
-  const estimate = (atS: number) => (atS < 120 ? fast('2', 1080, announce('2', atS)) : {});
-  expect(listMainEndsS(run(estimate, { traffic: bothWait })).slice(-2)).toEqual([254, 354]);
+/** The side street has a call, but nothing extends its green. */
+const briefCalls = { traffic: () => ['4'], etaS: 9 };
+/** The main street has a vehicle in its dilemma zone until this second of each cycle. */
+const withPlatoon = (untilS: number) => (atS: number) => ({
+  lanes: [arriving('4', 9), ...(atS % 100 < untilS ? [arriving('2', 4)] : [])],
 });
 
 test.each([
-  ['keeps the cycle', [1300, 1300], true],
-  ['keeps it while its flow falls a little', [1300, 1100], true],
-  ['is free of it once its flow has fallen further', [1300, 900], false],
-])('a busy announced approach %s', (_, [firstVph = 0, laterVph = 0], keepsCycle) => {
-  const estimate = (atS: number) => fast('2', atS < 50 ? firstVph : laterVph, announce('2', atS));
-  const endsS = listMainEndsS(run(estimate, { traffic: bothWait }));
-  expect(endsS.length === YIELD_POINTS_S.length).toBe(keepsCycle);
+  ['at the first chance if the zone is empty', 0, 48],
+  ['behind a platoon', 51, 51],
+  ['at the yield point if the platoon goes on', 70, 54],
+])('with advance loops, the one amber of each cycle begins %s', (_, untilS, endS) => {
+  const endsS = listMainEndsS(run(withPlatoon(untilS), { hasAdvanceLoops: true }));
+  expect(endsS).toEqual([100 + endS, 200 + endS, 300 + endS]);
+});
+
+test('a fast side street does not gap out with a vehicle in its dilemma zone', () => {
+  const intersection = adaptive({ 4: fastLane('4') });
+  const estimate = (atS: number) => ({ lanes: [arriving('4', atS % 100 < 70 ? 4 : 9)] });
+  expect(run(estimate, { intersection }).cycleAt(200)['4']).toBe('60-70');
+});
+
+test('a phase with a lane that has no working detector runs its split', () => {
+  const greenOf = (fields: Partial<TrafficEstimate>) =>
+    run(() => fields, briefCalls).cycleAt(200)['4'];
+  expect([greenOf({}), greenOf({ undetected: ['4'] })]).toEqual(['60-65', '60-82']);
 });
 
 test.each([
@@ -147,7 +127,7 @@ test.each([
 ])('a walk that is called after an early return %s', (_, laterCalls, startS) => {
   const intersection = fromStages(
     [
-      vehicles('2', UNLIMITED),
+      vehicles('2', FAST_MAIN),
       vehicles('left'),
       vehicles('side'),
       crossing('walk', { onCall: true }),
@@ -168,64 +148,46 @@ test.each([
   expect(periodsOf('walk').at(-1)?.[0]).toBeCloseTo(startS, 0);
 });
 
-test.each<[string, Partial<TrafficEstimate>, string]>([
-  ['ends without traffic', {}, '60-65'],
-  ['goes on while it has a queue', { queued: ['4'] }, '60-82'],
-  ['goes on for arrivals that outweigh the main street', fast('4', 900), '60-82'],
-  [
-    'ends for a main street that outweighs its arrivals',
-    { ...fast('4', 200), lanes: [queue('2', 20, 30)] },
-    '60-65',
-  ],
-])('a maximum recall %s', (_, fields, green) => {
+test.each<[string, Partial<TrafficEstimate>, number]>([
+  ['ends without traffic', {}, 5],
+  ['goes on without advance loops', { dilemma: AT_STOP_LINE }, 22],
+  ['goes on while it has a queue', { queued: ['4'] }, 22],
+  ['goes on while a lane has no working detector', { undetected: ['4'] }, 22],
+  ['goes on with half the traffic of the main street', { flows: flows(1080, 540) }, 22],
+  ['goes on for an announced platoon', { coming: [arriving('4', 1, 1, 1, 1, 1, 1, 1, 1)] }, 22],
+])('a maximum recall %s', (_, fields, greenS) => {
   const intersection = adaptive({ 4: { recall: 'maximum', assumedMaxGreenS: 40 } });
-  const options = { intersection, traffic: () => [] };
-  expect(run(() => fields, options).cycleAt(200)['4']).toBe(green);
+  const options: Options = { intersection, traffic: () => [], hasAdvanceLoops: true };
+  const [[fromS = 0, untilS = 0] = []] = run(() => fields, options)
+    .periodsOf('4')
+    .slice(-1);
+  expect(Math.round(untilS - fromS)).toBe(greenS);
 });
 
-const withGap = (gap: [number, number]) => (atS: number) =>
-  fast('2', 1300, announce('2', atS, gap));
-/** The side street has a call, but nothing extends its green. */
-const briefCalls = { traffic: () => ['4'], etaS: 9 };
-
-test.each<[string, [number, number], number]>([
-  ['moves its red into an announced gap', [38, 52], 38],
-  ['ignores a gap long before its yield point', [2, 16], 54],
-  ['waits for its yield point if the gap begins there', [54, 70], 54],
-])('the main street %s, and has one amber in each cycle', (_, gap, endS) => {
-  const endsS = listMainEndsS(run(withGap(gap), briefCalls));
-  expect(endsS.filter((atS) => atS > 200)).toEqual([200 + endS, 300 + endS]);
-});
-
-test('no gain for a failing side street ends the main green in a platoon before a planned gap', () => {
-  const estimate = (atS: number) => ({
-    ...withGap([54, 70])(atS),
-    splitFailures: ['4'],
-    lanes: [queue('4', 900, 30)],
-  });
-  expect(listMainEndsS(run(estimate, { intersection: adaptive({ 4: UNLIMITED }) }))).toEqual(
-    YIELD_POINTS_S,
-  );
-});
+const FAILING_SIDE = { splitFailures: ['4'] };
 
 test.each<[string, Partial<TrafficEstimate>]>([
   ['a moving queue', { queued: ['2'] }],
   ['a vehicle that still waits', { lanes: [queue('4'), queue('2', 1, 30)] }],
-])('the main street does not yield early with %s', (_, fields) => {
-  const estimate = (atS: number) => ({ ...withGap([38, 52])(atS), ...fields });
-  expect(listMainEndsS(run(estimate, briefCalls))).toEqual(YIELD_POINTS_S);
+  ['an announced vehicle in its dilemma zone', { coming: [arriving('2', 4)] }],
+  ['a lane without a working detector', { undetected: ['2'] }],
+  ['a detector that has yet to prove itself', { dilemma: { ...AT_STOP_LINE, unmeasured: ['2'] } }],
+])('the main street does not yield early to a split failure with %s', (_, fields) => {
+  const options = { intersection: adaptive({ 4: UNLIMITED }) };
+  expect(listMainEndsS(run(() => ({ ...FAILING_SIDE, ...fields }), options))).toEqual(
+    YIELD_POINTS_S,
+  );
 });
 
-test('an unmeasured main street does not yield early', () => {
-  const estimate = (atS: number) => unmeasured(withGap([38, 52])(atS));
-  expect(listMainEndsS(run(estimate, briefCalls))).toEqual(YIELD_POINTS_S);
-});
-
-test('a gap that is not announced again lets no wait exceed the limit', () => {
-  const intersection = { ...adaptive({ 4: { skipWhenEmpty: false } }), maxWaitS: 100 };
-  const estimate = (atS: number) => withGap(atS < 260 ? [26, 44] : [0, 0])(atS);
-  const greens = run(estimate, { ...briefCalls, intersection, seconds: 500 }).periodsOf('4');
-  expect(listMainEndsS(run(estimate, { ...briefCalls, intersection }))).toContain(226);
+test('an early end that is not repeated lets no wait exceed the limit', () => {
+  const intersection = {
+    ...adaptive({ 4: { ...UNLIMITED, skipWhenEmpty: false } }),
+    maxWaitS: 100,
+  };
+  const estimate = (atS: number) => (atS < 260 ? FAILING_SIDE : {});
+  const result = run(estimate, { ...briefCalls, intersection, seconds: 500 });
+  expect(listMainEndsS(result)).toContain(234);
+  const greens = result.periodsOf('4');
   const waitsS = greens.slice(1).map(([fromS], k) => fromS - (greens[k]?.[1] ?? 0));
   expect(Math.max(...waitsS)).toBeLessThanOrEqual(100);
 });
@@ -261,14 +223,9 @@ test.each<[string, Partial<TrafficEstimate>, string]>([
   expect(run(() => fields, options).cycleAt(200)['4']).toBe(green);
 });
 
-test.each([
-  ['for as long as a vehicle is inside', 1, 263.2],
-  ['only briefly at a saturated signal', 10, 261.2],
-])('the next green waits %s', (_, length, startS) => {
-  const estimate = (atS: number) => ({
-    lanes: [queue('4', length)],
-    ...(atS > 254 && atS < 263 && { inside: 1, insideGroups: ['2'] }),
-  });
+test('the next green starts as planned, although a vehicle may be inside', () => {
+  const estimate = (atS: number) =>
+    atS > 254 && atS < 263 ? { inside: 1, insideGroups: ['2'] } : {};
   const startsS = run(estimate).periodsOf('4');
-  expect(startsS.find(([fromS]) => fromS > 254)?.[0]).toBeCloseTo(startS, 0);
+  expect(startsS.find(([fromS]) => fromS > 254)?.[0]).toBeCloseTo(260, 0);
 });

@@ -1,15 +1,8 @@
-/** Tests the control mode and its reason, as the stage controller and the `mode` actor select them. */
+/** Tests the control mode and its reason, as the stage controller reports them. */
 import { expect, test } from 'vitest';
-import { createActor } from 'xstate';
-import {
-  type Events,
-  modeMachine,
-  selectMode,
-} from '../../../../machines/signals/signal-control/mode.ts';
 import type { Control } from '../../../../protocol/district/district.ts';
 import type { Order } from '../../../../protocol/district/log/operator-orders.ts';
-import { mode as domain } from '../../../../xstate-tools/test-generator/event-domains/mode.ts';
-import { MachineRunner, only } from '../../machine-runner.ts';
+import { only } from '../../machine-runner.ts';
 import { SensedIntersection } from './sensed-intersection.ts';
 import { expecting, junction, traffic } from './traffic-estimates.ts';
 import {
@@ -23,19 +16,11 @@ import {
 
 type Event = Parameters<ControllerRunner['send']>[0];
 
-/** Returns what the `mode` actor reports for the events of a stage controller. */
-const listReports = ({ emitted }: ControllerRunner): string[] => {
-  const actor = new MachineRunner(modeMachine, undefined);
-  const assessed = only(
+const listReports = ({ emitted }: ControllerRunner): string[] =>
+  only(
     emitted.map(({ event }) => event),
-    'phases.assessed',
-  );
-  const reports = only(
-    assessed.flatMap((event) => actor.send(event)),
     'mode.changed',
-  );
-  return reports.map(({ mode, reason }) => (reason ? `${mode} ${reason}` : mode));
-};
+  ).map(({ mode, reason }) => (reason ? `${mode} ${reason}` : mode));
 
 const greens = { a: [{ fromS: 0, untilS: 25 }], b: [{ fromS: 30, untilS: 55 }] };
 const steps = ['A', 'B'].map((stage) => ({ stage, greenS: 25, splitS: 30 }));
@@ -127,25 +112,6 @@ test.each<[string, Event, Event]>([
   expect(listReports(runner).slice(1)).toEqual([report, 'shared sharedIntersection']);
 });
 
-test('a sensor update that changes no condition does not run the statechart', () => {
-  expect(only(start().send(estimate()), 'phases.assessed')).toEqual([]);
-});
-
-test('the actor agrees with the stage controller, whatever state it comes from', () => {
-  const events = domain.events as unknown as Events[];
-  const actor = createActor(modeMachine).start();
-  for (const event of events) {
-    const { sensorMode, runsProgram, ignoresSensors = false, report } = selectMode(event);
-    for (const earlier of events) {
-      actor.send(earlier);
-      actor.send(event);
-      const { greens, limit, reported } = actor.getSnapshot().context;
-      expect([greens.sensorMode, greens.runsProgram, !!limit.ignoresSensors, reported]).toEqual([
-        sensorMode,
-        runsProgram,
-        ignoresSensors,
-        report,
-      ]);
-    }
-  }
+test('a sensor update that changes no condition reports nothing', () => {
+  expect(only(start().send(estimate()), 'mode.changed')).toEqual([]);
 });

@@ -47,7 +47,7 @@ describe('the controller sends no sequence', () => {
     runner.pass(20_000);
     expect(typesOf(runner.send({ type: 'node.stopping' }))).toEqual([
       'lamps.leave',
-      'phases.assessed',
+      'mode.changed',
     ]);
     runner.send({ type: 'lamps.refused', reason: 'left' });
     runner.send({ type: 'lamps.lost', reason: 'gone' });

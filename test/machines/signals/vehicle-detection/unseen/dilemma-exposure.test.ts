@@ -1,7 +1,5 @@
 /** Estimates the share of drivers that ambers catch in a dilemma zone that no sensor covers. */
 import { expect, test } from 'vitest';
-import { UNANNOUNCED_SHARE } from '../../../../../machines/signals/intersection-model/tuning.ts';
-import type { Platoon } from '../../../../../machines/signals/vehicle-detection/links/platoon-forecast.ts';
 import { diagnoseSensors } from '../../../../../machines/signals/vehicle-detection/readings/sensor-diagnostics.ts';
 import {
   initialDilemmaExposure,
@@ -14,19 +12,12 @@ const FLOW_PER_S = 0.3;
 const movements = [{ link: 0, from: 'main', to: 'out', direction: 's' }];
 
 /** Returns the mean share in the second of two hours, in which a green ends once in each cycle. */
-const estimateShare = ({
-  cycleS = 100,
-  speedMps = 20,
-  loopM = 0,
-  isAnnounced = false,
-  lengthM = 800,
-}) => {
+const estimateShare = ({ cycleS = 100, speedMps = 20, loopM = 0 }) => {
   const groups = [vehicles('main', { speedMps, movements }), vehicles('side')];
   const intersection = {
     ...fromStages(groups, { stages: ['main', 'side'] }),
     lanes: [{ id: 'main', speedMps }],
   };
-  const links = [{ from: 'up', to: intersection.id, lengthM, speedMps, toGroups: ['main'] }];
   const loop = { lanes: ['main'], groups: ['main'], passed: 1, occupancy: 0.1, gapS: 0 };
   const place = loopM > 0 ? 'advance' : 'stopLine';
   const read: SensorFrame = {
@@ -39,19 +30,9 @@ const estimateShare = ({
   let exposure = initialDilemmaExposure;
   let sum: number | undefined;
   for (let s = 0; s < 7200; s += 1) {
-    const at = s * 1000;
-    const gap: Platoon = {
-      from: 'up',
-      departMs: [],
-      perS: FLOW_PER_S,
-      steps: 600,
-      departed: 0,
-      receivedMs: at,
-    };
     const lamps = { main: s % cycleS < cycleS / 2 ? 'green' : 'red' } as const;
-    const platoons = isAnnounced ? [gap] : [];
-    const observation = { at, read, lamps, expected, platoons, diagnosis, observedS: 600 };
-    const update = updateDilemmaExposure(exposure, { intersection, links }, observation);
+    const observation = { read, lamps, expected, diagnosis, observedS: 600 };
+    const update = updateDilemmaExposure(exposure, intersection, observation);
     exposure = update.exposure;
     const share = update.estimate.dilemma?.share;
     if (s >= 3600 && share !== undefined) sum = (sum ?? 0) + share;
@@ -63,8 +44,6 @@ test.each([
   ['3 s in each cycle', { cycleS: 100 }, 0.03],
   ['twice as many with half the cycle', { cycleS: 50 }, 0.06],
   ['as many with a loop that covers only part of the zone', { loopM: 70 }, 0.03],
-  ['as many behind a link too short to announce them', { isAnnounced: true, lengthM: 80 }, 0.03],
-  ['few in announced gaps', { isAnnounced: true }, 0.03 * UNANNOUNCED_SHARE],
 ])('ambers catch the arrivals of %s', (_, street, share) => {
   expect(estimateShare(street)).toBeCloseTo(share, 3);
 });

@@ -1,7 +1,7 @@
 /** A fast approach counts as busy unless working sensors measure each of its lanes. */
 import { expect, test } from 'vitest';
 import { initialTransition } from 'xstate';
-import { BUSY_APPROACH_VPH } from '../../../../../machines/signals/intersection-model/tuning.ts';
+import { UNMEASURED_APPROACH_VPH } from '../../../../../machines/signals/intersection-model/tuning.ts';
 import { arrivalsMachine } from '../../../../../machines/signals/vehicle-detection/arrivals.ts';
 import { completeEstimate } from '../../../../../machines/signals/vehicle-detection/estimate-completion.ts';
 import { observeTraffic } from '../../../../../machines/signals/vehicle-detection/observation.ts';
@@ -116,7 +116,7 @@ test.each<[string, number, Street, string[]]>([
   ],
 ])('with %s, the unmeasured groups after %i s count as busy', (_, seconds, street, expected) => {
   const { dilemma } = estimateAfter(seconds, street);
-  const busy = dilemma?.groups.filter(({ perS }) => perS >= BUSY_APPROACH_VPH.left / 3600) ?? [];
+  const busy = dilemma?.groups.filter(({ perS }) => perS >= UNMEASURED_APPROACH_VPH / 3600) ?? [];
   expect(dilemma?.unmeasured ?? []).toEqual(expected);
   expect(busy.map(({ group }) => group)).toEqual(expected);
 });
