@@ -14,7 +14,7 @@ import { DEFAULT_MAX_WAIT_S } from '../../../protocol/district/signal-rules.ts';
 import { createScope } from '../../district/commands/adjustments.ts';
 import type { SignalTiming } from '../signal-control/plans/existing-timing.ts';
 import { type DistrictSignal, describeDistrict } from '../timing-search/district-input.ts';
-import type { CycleRange, Prediction } from '../timing-search/model/search-input.ts';
+import type { CycleRange } from '../timing-search/model/search-input.ts';
 import { GAIN_MIN_PERCENT } from '../timing-search/search/proposal.ts';
 import { predictTimings, searchTimings } from '../timing-search/timing-search.ts';
 import { measureTraffic } from './adjustment-trial.ts';
@@ -22,8 +22,9 @@ import { indexNeighbours, isAdaptive, listSignals, type SurveyedSignal } from '.
 
 /** In a shorter cycle, one slow driver costs more than the shorter reds save. A longer one adds little capacity. */
 const CYCLES: CycleRange = { minS: 40, maxS: 150 };
-/** Counts vary, so a running adjustment is replaced only if it exceeds a risk of the plan by this factor. */
+/** Counts vary, so two predicted risks clearly differ only by this factor. */
 const RISK_NOISE_FACTOR = 1.1;
+const RISKS = ['dilemmaDrivers', 'caughtTurns'] as const;
 
 /** Divides the intersections into the sets that links connect. */
 const findRegions = (signals: readonly SurveyedSignal[], job: RetimingJob): SurveyedSignal[][] => {
@@ -42,7 +43,7 @@ const toDistrictSignal = (signal: SurveyedSignal): DistrictSignal[] => {
   const { intersection, timing, report, exclusion } = signal;
   if (!timing) return [];
   const flows = report && new Map(report.flows.map((flow) => [flow.group, flow]));
-  const scope = isAdaptive(intersection) ? 'offset' : 'everything';
+  const scope = isAdaptive(intersection) ? 'cycle' : 'everything';
   return [{ intersection, timing, flows, mayChange: exclusion ? 'nothing' : scope }];
 };
 
@@ -58,10 +59,30 @@ const findCycles = (signals: readonly DistrictSignal[]): CycleRange => {
   };
 };
 
-const exceedsRisks = (prediction: Prediction, limits: Prediction): boolean =>
-  (['dilemmaDrivers', 'caughtTurns'] as const).some(
-    (risk) => prediction[risk] > RISK_NOISE_FACTOR * limits[risk],
+const search = (signals: readonly DistrictSignal[], links: RetimingJob['links']) => {
+  const input = describeDistrict(signals, links);
+  const cycles = findCycles(signals.filter(({ mayChange }) => mayChange !== 'nothing'));
+  return { input, ...searchTimings({ ...input, cycles }) };
+};
+
+/**
+ * A shorter cycle has more ambers for certain, whereas the offsets that make up for them are only
+ * predicted. Adaptive signals therefore keep their cycle unless both risks stay clearly below the limits.
+ */
+const searchCautiously = (signals: readonly DistrictSignal[], links: RetimingJob['links']) => {
+  const result = search(signals, links);
+  const { retimed, before, after } = result;
+  const changesCycle = signals.some(
+    ({ mayChange, timing: { id, cycleS } }) =>
+      mayChange === 'cycle' && (retimed.get(id)?.cycleS ?? cycleS) !== cycleS,
   );
+  if (!changesCycle || RISKS.every((risk) => RISK_NOISE_FACTOR * after[risk] <= before[risk]))
+    return result;
+  return search(
+    signals.map((one) => (one.mayChange === 'cycle' ? { ...one, mayChange: 'offset' } : one)),
+    links,
+  );
+};
 
 const toAdjusted = (found: SignalTiming, planned: SignalTiming | undefined): AdjustedTiming => {
   const { id, offsetS, cycleS, splits } = found;
@@ -75,17 +96,16 @@ const adjustRegion = (
 ): ProposedAdjustment[] => {
   const ids = region.map(({ intersection }) => intersection.id);
   const signals = region.flatMap(toDistrictSignal);
-  const movable = signals.filter(({ mayChange }) => mayChange !== 'nothing');
-  if (movable.length === 0 || ids.some((id) => job.skipped.includes(id))) return [];
+  const isFixed = signals.every(({ mayChange }) => mayChange === 'nothing');
+  if (isFixed || ids.some((id) => job.skipped.includes(id))) return [];
   const planned = new Map(signals.map(({ timing }) => [timing.id, timing]));
-  const input = describeDistrict(signals, job.links);
-  const { retimed, before, after } = searchTimings({ ...input, cycles: findCycles(movable) });
+  const { input, retimed, before, after } = searchCautiously(signals, job.links);
   const adjusted = job.adjusted.flatMap((one) => {
     const timing = planned.get(one.id);
     return timing ? { ...timing, ...one } : [];
   });
   const running = predictTimings(input, input.writeTimings(adjusted));
-  const isRisky = exceedsRisks(running, before);
+  const isRisky = RISKS.some((risk) => running[risk] > RISK_NOISE_FACTOR * before[risk]);
   const isBetter = after.delayS < (1 - GAIN_MIN_PERCENT / 100) * running.delayS;
   if (!isRisky && !isBetter) return [];
   const round = (delayS: number) => Math.round(10 * delayS) / 10;
