@@ -18,6 +18,12 @@ export const orderedFlashOf = ({
 }: Pick<Intersection, 'groups'>): Record<string, (typeof LAMPS)[Display]> =>
   Object.fromEntries(groups.map(({ id, flash = 'red' }) => [id, LAMPS[flash]]));
 
+/** Returns the lamp states of an intersection with one node while its lamp driver is latched. */
+export const latchFlashOf = ({
+  groups,
+}: Pick<Intersection, 'groups'>): Record<string, (typeof LAMPS)[Display]> =>
+  Object.fromEntries(groups.map(({ id, latchDisplay = 'red' }) => [id, LAMPS[latchDisplay]]));
+
 /** Returns the conflicting pairs that must not flash amber together. */
 export const listFlashConflicts = ({
   conflicts,

@@ -57,10 +57,25 @@ test('a journal printed by the CLI gets its streets from the replicated log', ()
 test.each([
   ['{"t":1,"node":"a","kind":"error","message":"m"}\nrubbish', 'line 2 is not valid JSON'],
   ['{"t":1}', 'line 1 is not a journal line'],
+  ['\n{"t":1,"node":"n1","kind":"fact"}', 'line 2 is not a journal line: event is missing'],
+  ['{"t":1,"node":"n1","kind":"fact","event":{}}', 'event.type is missing'],
+  ['{"t":1,"node":"n1","kind":"lamps","intersection":"a"}', 'lamps is missing'],
+  ['{"t":1,"node":"n1","kind":"error","message":{}}', 'message must be of type string'],
+  [
+    '{"t":1,"node":"n1","kind":"fact","event":{"type":"replica.committed","index":1,"term":1}}',
+    'line 1 is not a journal line: event.command is missing',
+  ],
+  ['{"opening":{}}', 'line 1 is not a journal line: opening is malformed'],
   ['null', 'line 1 is not a journal line'],
   ['\n\n', 'the journal is empty'],
 ])('%j is rejected: %s', (text, reason) => {
   expect(() => parseJournal(text, 'file')).toThrow(reason);
+});
+
+test('lines and events of a later release are accepted', () => {
+  const text =
+    '{"t":1,"node":"a","kind":"new"}\n{"t":2,"node":"a","kind":"fact","event":{"type":"new"}}';
+  expect(parseJournal(text, 'file').lines).toHaveLength(2);
 });
 
 test('a journal can be UTF-8 or UTF-16, and a truncated last line is ignored', () => {

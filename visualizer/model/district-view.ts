@@ -414,6 +414,10 @@ export const listActiveOrders = ({ orders, t }: Pick<DistrictView, 'orders' | 't
     ({ untilMs, forMs }) => untilMs === undefined || forMs !== undefined || untilMs > t,
   );
 
+/** Lists the intersections whose lamp driver is latched after a fault. */
+export const listLatched = ({ alarms }: Pick<DistrictView, 'alarms'>): string[] =>
+  alarms.flatMap(({ alarm, about }) => (alarm === 'lampsLatched' && about ? about : []));
+
 /** An observer learns of the nodes in any order. */
 export const listNodesById = ({ nodes }: DistrictView): NodeView[] =>
   [...nodes.values()].sort((a, b) => compareIds(a.node, b.node));

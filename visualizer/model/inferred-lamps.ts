@@ -2,15 +2,15 @@
  * Determines the lamp states of an intersection. If no lamp driver's journal is available, as with
  * `greenwave watch`, the states are inferred from the node's forecast or, without one, from its
  * stage. Signal groups that are not green are shown as red, because amber and red clearance
- * intervals cannot be inferred. During a flash override, the lamps follow the flash settings in the
- * district file. During a dark override, all lamps are off.
+ * intervals cannot be inferred. During a flash override or a latch, the lamps follow the settings in
+ * the district file. During a dark override, all lamps are off.
  */
 
 import type { Lamp, Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
-import { orderedFlashOf } from '../../protocol/district/flash-displays.ts';
+import { latchFlashOf, orderedFlashOf } from '../../protocol/district/flash-displays.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
-import type { DistrictView } from './district-view.ts';
+import { type DistrictView, listLatched } from './district-view.ts';
 
 export interface ResolvedLamps {
   readonly lamps: Lamps | undefined;
@@ -26,6 +26,10 @@ export const resolveLamps = (district: DistrictView, intersection: Intersection)
   if (lamps) return { lamps, isInferred: false };
   const [node = '', ...others] = nodesOf(intersection);
   const { stage: stageId, mode = '' } = district.nodes.get(node) ?? {};
+  if (listLatched(district).includes(intersection.id)) {
+    const shown = others.length === 0 ? latchFlashOf(intersection) : undefined;
+    return { lamps: shown, isInferred: shown !== undefined };
+  }
   if (others.length === 0 && (mode === 'flash' || mode === 'dark')) {
     return { lamps: computeOverrideLamps(intersection, mode), isInferred: true };
   }

@@ -2,41 +2,24 @@
  * The guided actions: kill the leader, cut the network and send a
  * fire engine. One line below the buttons says what the last action did.
  */
-import { signal } from '@preact/signals';
 import { useMemo } from 'preact/hooks';
-import { messageOf } from '../../protocol/error-message.ts';
 import { layOutCorridors } from '../../simulation/time-space/corridor.ts';
 import { leaderOf } from '../model/district-view.ts';
-import { type GuidedAction, planFireEngine, planPartition } from '../model/guide/guided-actions.ts';
-import { OutcomeTracker } from '../model/guide/outcome-tracker.ts';
-import type { History } from '../model/history.ts';
+import {
+  type GuidedAction,
+  listRestarts,
+  planFireEngine,
+  planPartition,
+} from '../model/guide/guided-actions.ts';
 import type { ViewModel } from '../view-model/view-model.ts';
 import { ReplayShortcut } from '../views/cluster/replay-bar.tsx';
 import { onSingleClick } from './single-click.ts';
 import './first-steps.css';
 
-const RESTART_BUTTONS_MAX = 3;
-
-interface Attempt {
-  readonly tracker: OutcomeTracker;
-  readonly error?: string;
-}
-
-/** The last attempt, by journal. It does not keep a closed journal in memory. */
-const attempts = signal(new WeakMap<History, Attempt>());
-
-const perform = async (model: ViewModel, history: History, action: GuidedAction) => {
-  const tracker = new OutcomeTracker(action, history);
-  attempts.value = new WeakMap([[history, { tracker }]]);
+const perform = (model: ViewModel, action: GuidedAction): void => {
   model.goLive();
-  try {
-    await model.source.act(action);
-  } catch (error) {
-    if (attempts.value.get(history)?.tracker !== tracker) return;
-    attempts.value = new WeakMap([
-      [history, { tracker, error: `Action failed: ${messageOf(error)}` }],
-    ]);
-  }
+  // The outcome line shows the error.
+  model.perform(action).catch(() => {});
 };
 
 export const FirstSteps = ({ model }: { model: ViewModel }) => {
@@ -55,15 +38,14 @@ export const FirstSteps = ({ model }: { model: ViewModel }) => {
   }
   if (!model.can('kill')) return null;
   const leader = leaderOf(district)?.node;
-  const down = [...district.nodes.values()].filter(({ standing }) => standing === 'down');
-  const attempt = attempts.value.get(history);
+  const attempt = model.attempt.value;
   // `aria-disabled` keeps the keyboard focus on a button while there is no leader.
   const renderButton = (label: string, action: GuidedAction | undefined, key: string) => (
     <button
       key={key}
       type="button"
       aria-disabled={!action}
-      onClick={onSingleClick(() => action && perform(model, history, action))}
+      onClick={onSingleClick(() => action && perform(model, action))}
     >
       {label}
     </button>
@@ -79,11 +61,9 @@ export const FirstSteps = ({ model }: { model: ViewModel }) => {
           ? renderButton('Reconnect the network', { kind: 'heal' }, 'network')
           : renderButton('Cut the network', planPartition(district), 'network')}
         {renderButton('Send a fire engine', planFireEngine(district, corridor), 'preempt')}
-        {down
-          .slice(0, RESTART_BUTTONS_MAX)
-          .map(({ node }) =>
-            renderButton(`Restart ${node}`, { kind: 'restart', node }, `restart ${node}`),
-          )}
+        {listRestarts(district).map((node) =>
+          renderButton(`Restart ${node}`, { kind: 'restart', node }, `restart ${node}`),
+        )}
       </div>
       <p class="outcome" role="status" aria-label="Outcome" data-failed={!!attempt?.error}>
         {attempt ? (

@@ -8,9 +8,10 @@ import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { InputDecoder } from '../../protocol/input-text.ts';
 import { tryParseJson } from '../../protocol/json.ts';
 import { applyLine } from '../model/apply-line.ts';
-import { createEmptyView, type Streets } from '../model/district-view.ts';
+import { createEmptyView } from '../model/district-view.ts';
 import type { ConvertedLogs } from '../model/event-log/logged-journal.ts';
-import type { JournalSnapshot } from '../model/snapshot.ts';
+import { type JournalSnapshot, restoreView } from '../model/snapshot.ts';
+import { explainUnusableLine, findLineProblem } from './line-problems.ts';
 import type { Source, SourceListener } from './source.ts';
 
 /**
@@ -26,30 +27,33 @@ export const decodeJournal = (bytes: Uint8Array): string => new InputDecoder().w
 export const parseJournal = (text: string, name: string): JournalSnapshot => {
   const lines: JournalLine[] = [];
   let opening: JournalSnapshot | undefined;
+  // Applying each line here finds one that cannot be shown while its number is known.
+  let district = createEmptyView('', { intersections: [], links: [] });
   const rawLines = text.split('\n');
   if (rawLines.length > 1 && isTruncated(rawLines.at(-1) ?? '')) rawLines.pop();
   for (const [index, line] of rawLines.entries()) {
     if (line.trim() === '') continue;
     const parsed = parseLine(line, index + 1);
     if (!parsed) continue;
-    if ('opening' in parsed) opening = parsed.opening;
-    else lines.push(parsed);
+    try {
+      if ('opening' in parsed) {
+        ({ opening } = parsed);
+        district = restoreView(opening);
+      } else {
+        applyLine(district, parsed);
+        lines.push(parsed);
+      }
+    } catch (cause) {
+      const problem = 'opening' in parsed ? 'opening is malformed' : explainUnusableLine(parsed);
+      throw new Error(`line ${index + 1} is not a journal line: ${problem}`, { cause });
+    }
   }
   if (lines.length === 0) throw new Error('the journal is empty');
-  return { name, ...(opening ?? { streets: reconstructStreets(lines) }), lines };
+  return { name, ...(opening ?? { streets: district.streets }), lines };
 };
 
 const isTruncated = (line: string): boolean =>
   line.startsWith('{') && !line.trimEnd().endsWith('}');
-
-/** Reconstructs the street layout by scanning the whole journal for replicated log entries. */
-const reconstructStreets = (lines: readonly JournalLine[]): Streets => {
-  const district = createEmptyView('', { intersections: [], links: [] });
-  for (const line of lines) {
-    if (line.kind === 'fact' && line.event.type.startsWith('replica.')) applyLine(district, line);
-  }
-  return district.streets;
-};
 
 /** Returns undefined for the summary of `greenwave simulate`, which has no time. */
 const parseLine = (
@@ -60,12 +64,11 @@ const parseLine = (
   if (value === undefined) throw new Error(`line ${lineNumber} is not valid JSON`);
   if (typeof value === 'object' && value !== null) {
     if ('opening' in value) return value as { opening: JournalSnapshot };
-    const isLine =
-      't' in value && typeof value.t === 'number' && 'node' in value && 'kind' in value;
-    if (isLine) return value as unknown as JournalLine;
-    if ('kind' in value && value.kind === 'summary') return undefined;
+    if ('kind' in value && value.kind === 'summary' && !('t' in value)) return undefined;
   }
-  throw new Error(`line ${lineNumber} is not a journal line: t, node or kind is missing`);
+  const problem = findLineProblem(value);
+  if (problem === undefined) return value as JournalLine;
+  throw new Error(`line ${lineNumber} is not a journal line: ${problem}`);
 };
 
 /**

@@ -193,9 +193,14 @@ export class SimulationRun {
     this.#lines.push({ t, node: 'city', kind: 'error', message });
   }
 
-  /** Submits the preemption calls to a running node, in the same way as an operator command. */
+  /** Submits the calls to a node that follows the latest leader, as an operator command does. */
   #preempt({ route, forS }: Extract<Action, { kind: 'preempt' }>): void {
-    const [proposer] = this.#simulation.running();
+    const rank = (node: string): number => {
+      const { leader, term = 0 } =
+        this.#simulation.node(node).getSnapshot('election')?.context ?? {};
+      return leader ? term : -1;
+    };
+    const [proposer] = this.#simulation.running().toSorted((a, b) => rank(b) - rank(a));
     if (proposer === undefined)
       throw new Error('no node is running to accept the preemption request');
     for (const leg of planRouteLegs(this.#simulation.district, route, forS))

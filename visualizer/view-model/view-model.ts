@@ -9,9 +9,12 @@
 import { computed, type ReadonlySignal, type Signal, signal } from '@preact/signals';
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import type { Stop } from '../../protocol/district/log/route.ts';
+import { messageOf } from '../../protocol/error-message.ts';
 import type { Action, ActionKind } from '../model/actions.ts';
 import type { DistrictView, Streets } from '../model/district-view.ts';
 import type { Episode } from '../model/episode-view.ts';
+import type { GuidedAction } from '../model/guide/guided-actions.ts';
+import { OutcomeTracker } from '../model/guide/outcome-tracker.ts';
 import { History, RETENTION_MS } from '../model/history.ts';
 import type { JournalSnapshot } from '../model/snapshot.ts';
 import type { ConnectionState, Currency, Source, SourceListener } from '../sources/source.ts';
@@ -50,6 +53,12 @@ export interface Notice {
   readonly isError: boolean;
 }
 
+/** A guided action, which is followed in the journal unless it has failed. */
+export interface Attempt {
+  readonly tracker: OutcomeTracker;
+  readonly error?: string;
+}
+
 /** Update interval for tables and text. Faster updates would be unreadable. */
 const THROTTLE_INTERVAL_MS = 200;
 /**
@@ -67,6 +76,7 @@ export class ViewModel implements SourceListener {
   /** The preemption route that the user is building. It belongs to the journal's district. */
   readonly route: Signal<readonly Stop[]> = signal<readonly Stop[]>([]);
   readonly notice: Signal<Notice | undefined> = signal<Notice | undefined>(undefined);
+  readonly attempt: Signal<Attempt | undefined> = signal<Attempt | undefined>(undefined);
   /** The id of a view that the panes should open. The panes clear it. */
   readonly requestedView: Signal<string | undefined> = signal<string | undefined>(undefined);
   /** True if the source has data only for the Statecharts view. */
@@ -123,6 +133,7 @@ export class ViewModel implements SourceListener {
     setTimeZone(snapshot.streets.timeZone);
     this.isMachinesOnly.value = snapshot.picture?.isMachinesOnly === true;
     this.route.value = [];
+    this.attempt.value = undefined;
     // An address may name an intersection without its node.
     const { intersection, node } = this.selection.peek();
     if (intersection !== undefined && node === undefined)
@@ -223,10 +234,24 @@ export class ViewModel implements SourceListener {
   /** Performs an action and displays its result as a notice. */
   async act(action: Action, successText: string): Promise<void> {
     try {
-      await this.source.act(action);
+      await (action.kind === 'preempt' ? this.perform(action) : this.source.act(action));
       this.notice.value = { text: successText, isError: false };
     } catch (error) {
-      this.notice.value = { text: `Action failed: ${(error as Error).message}`, isError: true };
+      this.notice.value = { text: `Action failed: ${messageOf(error)}`, isError: true };
+    }
+  }
+
+  /** Performs an action, and follows its outcome in `attempt`. Rejects if the action fails. */
+  async perform(action: GuidedAction): Promise<void> {
+    if (!this.#history) return;
+    const tracker = new OutcomeTracker(action, this.#history);
+    this.attempt.value = { tracker };
+    try {
+      await this.source.act(action);
+    } catch (error) {
+      if (this.attempt.peek()?.tracker === tracker)
+        this.attempt.value = { tracker, error: `Action failed: ${messageOf(error)}` };
+      throw error;
     }
   }
 
@@ -240,7 +265,9 @@ export class ViewModel implements SourceListener {
     if (mode.kind === 'live') return 'present';
     // A paused simulation waits for the page, but a live district goes on.
     if (!this.source.clock || this.replay.position.value) return 'past';
-    return this.#playbackFrame.value && mode.atMs < this.endMs ? 'past' : 'present';
+    // A link runs its simulation to the end of the millisecond that it names.
+    const isBehind = Math.floor(mode.atMs) + 1 < Math.floor(this.endMs);
+    return this.#playbackFrame.value && isBehind ? 'past' : 'present';
   }
 
   #select(intersection: string, streets: Streets | undefined): void {

@@ -62,6 +62,28 @@ test.each([
   expect(describeArms(site)['W']).toBe(lanes);
 });
 
+test.each([
+  ['the side street of a T-junction', ['N', 'W', 'E'], { N: ['EW-ped'] }],
+  ['no arm of a street without a side street', ['W', 'E'], {}],
+])('a crossing that walks with the main road lies on %s', (_, approaches, expected) => {
+  const exits: Record<string, [string, string]> = { N: ['E', 'l'], W: ['E', 's'], E: ['W', 's'] };
+  const vehicles = approaches.map((arm, link) => {
+    const [exit, direction] = exits[arm]!;
+    const movement = { link, from: `t.${arm}-${link}_0`, to: `t.${exit}-9`, direction };
+    return { ...createSignalGroup(arm), movements: [movement] };
+  });
+  const intersection: Intersection = {
+    ...arterial.intersections[0]!,
+    groups: [...vehicles, createSignalGroup('EW-ped', 'pedestrian')],
+    conflicts: approaches.includes('N') ? ['W', 'E', 'EW-ped'].map((other) => ['N', other]) : [],
+  };
+  const { arms } = buildMapScene({ intersections: [intersection], links: [] }).layouts[0]!;
+  const crossed = arms.filter(({ crossings }) => crossings.length > 0);
+  expect(Object.fromEntries(crossed.map((arm) => [compass(arm.out), arm.crossings]))).toEqual(
+    expected,
+  );
+});
+
 test('a controller with only phase numbers is drawn in the NEMA layout', () => {
   const groups = [
     ...[1, 2, 3, 4, 5, 6, 7, 8].map((number) => createSignalGroup(`phase${number}`)),

@@ -8,11 +8,12 @@ import { computeMaxChangeS, type Stop } from '../../../protocol/district/log/rou
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { Corridor } from '../../../simulation/time-space/corridor.ts';
 import type { Action } from '../actions.ts';
-import { type DistrictView, leaderOf } from '../district-view.ts';
+import { type DistrictView, leaderOf, listNodesById } from '../district-view.ts';
 
 /** Limits that keep the description of the outcome short. */
 const CUT_OFF_NODES_MAX = 2;
 const ROUTE_STOPS_MAX = 3;
+const RESTARTS_MIN = 3;
 const PREEMPTION_S_MIN = 20;
 
 export type GuidedAction = Extract<
@@ -45,6 +46,22 @@ export const planPartition = (district: DistrictView): GuidedAction | undefined 
   );
   const hasMajority = remaining.length > district.voters.length / 2;
   return { kind: 'partition', sides: [[leader.node, ...(hasMajority ? neighbours : [])]] };
+};
+
+/**
+ * Lists the nodes to offer for a restart: every voter that is down, because a majority depends on
+ * them, and other nodes while the list is short.
+ */
+export const listRestarts = (district: DistrictView): string[] => {
+  const down = listNodesById(district).filter((one) => one.standing === 'down' && !one.isRetired);
+  const ids = down.map(({ node }) => node);
+  // An error names the voters in the log of the node that reports it.
+  const voters = new Set([
+    ...district.voters.map(({ node }) => node),
+    ...[...district.nodes.values()].flatMap((node) => node.voters ?? []),
+  ]);
+  const needed = ids.filter((id) => voters.has(id));
+  return [...new Set([...needed, ...ids])].slice(0, Math.max(RESTARTS_MIN, needed.length));
 };
 
 /**

@@ -2,8 +2,9 @@
 import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import type { DistrictView } from '../district-view.ts';
 import type { History } from '../history.ts';
+import { isEvidence } from './evidence.ts';
 import type { GuidedAction } from './guided-actions.ts';
-import { describeOutcome, isEvidence } from './outcome.ts';
+import { describeOutcome } from './outcome.ts';
 
 /** Later events are not attributed to the action. This also limits the lines that are retained. */
 const FOLLOW_MS = 180_000;

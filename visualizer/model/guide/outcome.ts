@@ -4,42 +4,13 @@
  */
 
 import { isFlashing, isGreen } from '../../../protocol/cabinet/lamp.ts';
-import type { Fact } from '../../../protocol/district/events/event.ts';
 import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
-import { callId, type Stop } from '../../../protocol/district/log/route.ts';
-import { logOf } from '../clusters.ts';
-import { type DistrictView, leaderOf } from '../district-view.ts';
-import type { Episode } from '../episode-view.ts';
+import { leaderOf } from '../district-view.ts';
 import { parseFaultNote } from '../fault-notes.ts';
-import { listCalls } from '../preemptions.ts';
 import { formatDelay, joinWithAnd } from '../wording.ts';
+import { type Evidence, OVERDUE_MS } from './evidence.ts';
 import type { GuidedAction } from './guided-actions.ts';
-
-/** An event that takes longer than this is reported as missing. */
-const OVERDUE_MS = 10_000;
-/** A green must last until this long before its preemption ends, which allows for clock errors. */
-const CALL_END_MARGIN_MS = 1000;
-
-export interface Evidence {
-  /** The district just before the action. */
-  readonly before: DistrictView;
-  /** The journal lines since then for which `isEvidence` holds. */
-  readonly lines: readonly JournalLine[];
-  /** The time up to which `lines` is complete. */
-  readonly nowMs: number;
-  readonly episodes: readonly Episode[];
-}
-
-const FACT_TYPES: readonly Fact['type'][] = [
-  'election.elected',
-  'replica.committed',
-  'phases.changed',
-];
-
-export const isEvidence = (line: JournalLine): boolean =>
-  line.kind === 'fact'
-    ? FACT_TYPES.includes(line.event.type)
-    : ['lamps', 'process', 'error'].includes(line.kind);
+import { describePreemption } from './preemption-outcome.ts';
 
 export const describeOutcome = (action: GuidedAction, evidence: Evidence): string => {
   switch (action.kind) {
@@ -163,60 +134,4 @@ const describeHeal = (evidence: Evidence): string => {
   const [side = []] = evidence.before.network.sides.toSorted((a, b) => a.length - b.length);
   const rejoin = describeRejoin(side, healedMs, evidence);
   return `The network was reconnected${rejoin ? `; ${rejoin}` : '.'}`;
-};
-
-const describePreemption = (route: readonly Stop[], evidence: Evidence): string => {
-  const { before, nowMs } = evidence;
-  const calls = route.map((stop) => findCall(stop, evidence));
-  if (calls.every((call) => call === undefined)) {
-    return nowMs - before.t > OVERDUE_MS
-      ? 'The fire engine’s call has not been committed. That needs a leader and a majority.'
-      : 'Calling green for a fire engine …';
-  }
-  const parts = route.map(
-    (stop, k) => `${stop.intersection} ${describeGreen(stop, calls[k], evidence)}`,
-  );
-  return `A fire engine called for green: ${parts.join(', ')}.`;
-};
-
-/** Returns the times of a stop's preemption, once a node of its intersection has committed it. */
-const findCall = (stop: Stop, { before, lines }: Evidence) => {
-  for (const line of lines) {
-    if (line.kind !== 'fact' || line.event.type !== 'replica.committed') continue;
-    const { command, index, term } = line.event;
-    if (command.kind !== 'preempt.call' || command.id !== callId(stop)) continue;
-    // A node that is catching up also reports earlier calls.
-    const isNew = index > (logOf(before).at(-1)?.index ?? 0);
-    if (!isNew || before.nodes.get(line.node)?.intersection !== stop.intersection) continue;
-    const cluster = before.nodes.get(line.node)?.group;
-    // The call may renew one that is being served.
-    const log = [
-      ...before.log,
-      { index, term, command, atMs: line.t, ...(cluster && { cluster }) },
-    ];
-    return listCalls({ log }).find(({ id, calledMs }) => id === command.id && calledMs === line.t);
-  }
-  return undefined;
-};
-
-const describeGreen = (
-  { intersection, group }: Stop,
-  call: ReturnType<typeof findCall>,
-  { before, lines, nowMs }: Evidence,
-): string => {
-  if (!call) return 'has not received the call';
-  if (nowMs < call.fromMs) return 'is next';
-  const endMs = call.untilMs - CALL_END_MARGIN_MS;
-  let lamp = before.intersections.get(intersection)?.lamps?.[group];
-  let greenSinceMs = isGreen(lamp) ? before.t : undefined;
-  for (const line of lines) {
-    if (line.kind !== 'lamps' || line.intersection !== intersection || line.t > endMs) continue;
-    lamp = line.lamps[group];
-    greenSinceMs = isGreen(lamp) ? (greenSinceMs ?? line.t) : undefined;
-  }
-  if (isFlashing(lamp)) return 'gave no green while flashing';
-  if (greenSinceMs === undefined) return nowMs > endMs ? 'gave no green' : 'is changing';
-  return greenSinceMs <= call.calledMs
-    ? 'held its green'
-    : `turned green after ${formatDelay(greenSinceMs - call.calledMs)}`;
 };

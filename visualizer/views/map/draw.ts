@@ -2,7 +2,7 @@
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import { drawBadge, measureBadge } from '../../elements/badge.ts';
 import { font, type Paint } from '../../elements/paint.ts';
-import { listLeaders } from '../../model/district-view.ts';
+import { listLatched, listLeaders } from '../../model/district-view.ts';
 import type { Vector } from '../../model/geometry.ts';
 import { resolveLamps } from '../../model/inferred-lamps.ts';
 import { formatPreemption, listPreemptions } from '../../model/preemptions.ts';
@@ -47,13 +47,18 @@ export const drawMap = (context: CanvasRenderingContext2D, state: MapRenderState
       const placed = site && projection.sites.get(site);
       if (placed) drawPreemptionRing(context, preemption, { placed, paint });
     }
+    for (const id of listLatched(district)) {
+      const site = scene.byId.get(id);
+      const placed = site && projection.sites.get(site);
+      if (placed) drawRing(context, placed, { colour: paint.bad, gapPx: 7 });
+    }
     drawNetworkFaults(
       context,
       { ...state, camera },
       clamp(scene.blockM * camera.scale * 0.2, 5, 60),
     );
     for (const placed of selected)
-      if (!placed.isDetailed) drawSelectionRing(context, placed, paint);
+      if (!placed.isDetailed) drawRing(context, placed, { colour: paint.accent, gapPx: 3 });
   });
   const space = new LabelSpace(projection.box, sites);
   for (const box of [...panels, ...closeUps.map((closeUp) => toProjected(closeUp.box))])
@@ -109,7 +114,9 @@ const drawCard = (
   context.textAlign = 'left';
   context.textBaseline = 'middle';
   const preemption = active ?? own[0];
-  const title = `${site.name ?? site.id}${preemption ? `: ${formatPreemption(preemption)}` : ''}`;
+  const isLatched = listLatched(district).includes(site.id);
+  const condition = isLatched ? 'latched' : preemption && formatPreemption(preemption);
+  const title = `${site.name ?? site.id}${condition ? `: ${condition}` : ''}`;
   context.fillText(fitText(context, title, titlePx), x + 8, middle);
   context.restore();
   context.strokeStyle = frameColour;
@@ -143,15 +150,15 @@ const shadeSelection = (
   context.globalAlpha = 1;
 };
 
-const drawSelectionRing = (
+const drawRing = (
   context: CanvasRenderingContext2D,
   { centre, radius }: PlacedSite,
-  paint: Paint,
+  { colour, gapPx }: { colour: string; gapPx: number },
 ): void => {
-  context.strokeStyle = paint.accent;
+  context.strokeStyle = colour;
   context.lineWidth = 2.5;
   context.beginPath();
-  context.arc(centre.x, centre.y, radius + 3, 0, 2 * Math.PI);
+  context.arc(centre.x, centre.y, radius + gapPx, 0, 2 * Math.PI);
   context.stroke();
 };
 

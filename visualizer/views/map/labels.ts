@@ -1,13 +1,13 @@
 /**
- * Places and draws the labels of the map, in order of importance: the leader, the selection and
- * nodes in trouble; street names; then the other intersections.
+ * Places and draws the labels of the map, in order of importance: the leader, the selection, latched
+ * signals and nodes in trouble; street names; then the other intersections.
  */
 
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import { drawBadge, measureBadge } from '../../elements/badge.ts';
 import { font, type Paint } from '../../elements/paint.ts';
 import { measureWidth } from '../../elements/text-width.ts';
-import { type DistrictView, listLeaders, roleOf } from '../../model/district-view.ts';
+import { type DistrictView, listLatched, listLeaders, roleOf } from '../../model/district-view.ts';
 import type { Size } from '../../model/geometry.ts';
 import { distance, move } from './curve.ts';
 import { centreBox, enclose } from './label-space.ts';
@@ -55,6 +55,7 @@ const previousBoxes = new WeakMap<PlacedSite, Box>();
 export const drawLabels = (context: CanvasRenderingContext2D, options: SiteLabelOptions): void => {
   const { district, sites, streets, isSelected } = options;
   const leaders = listLeaders(district);
+  const latched = listLatched(district);
   // While the district has no leader, a node without one is no exception.
   const ordinaryRoles = ['backup', 'unknown', ...(leaders.length === 0 ? ['leaderless'] : [])];
   for (const { start, end, curve } of streets) {
@@ -63,14 +64,15 @@ export const drawLabels = (context: CanvasRenderingContext2D, options: SiteLabel
   }
   const labels = sites.map((placed) => {
     const nodes = nodesOf(placed.site.intersection).flatMap((id) => district.nodes.get(id) ?? []);
-    const isKey = isSelected(placed) || nodes.some((node) => leaders.includes(node));
+    const isLatched = latched.includes(placed.site.id);
+    const isKey = isLatched || isSelected(placed) || nodes.some((node) => leaders.includes(node));
     const isTroubled = nodes.some(
       (node) => node.standing === 'stalled' || !ordinaryRoles.includes(roleOf(node)),
     );
-    return { placed, nodes, isKey, isTroubled };
+    return { placed, nodes, isKey, isTroubled, isLatched };
   });
   const measureCaption = (text: string) => measureWidth(context, CAPTION_FONT, text);
-  const draw = ({ placed, nodes, isKey, isTroubled }: (typeof labels)[number]) => {
+  const draw = ({ placed, nodes, isKey, isTroubled, isLatched }: (typeof labels)[number]) => {
     const isSmall = !isKey && placed.radius < MIN_LABELLED_RADIUS_PX;
     if (isSmall && !isTroubled) return;
     const badges = nodes.map((node) => {
@@ -87,7 +89,8 @@ export const drawLabels = (context: CanvasRenderingContext2D, options: SiteLabel
     );
     const isCrowded = !placed.isDetailed && placed.site.nearestM * options.scale < SHORT_NAME_PX;
     const isBadgeEnough = isCrowded && name === id && nodes.length > 0;
-    const captions = isSmall || isRedundant || isBadgeEnough ? [''] : [...names, ''];
+    const plain = isSmall || isRedundant || isBadgeEnough ? [''] : [...names, ''];
+    const captions = isLatched ? plain.map((text) => `${text} latched`.trim()) : plain;
     const rings = isKey ? 10 : isSmall ? 1 : placed.isDetailed ? 4 : 2;
     for (const caption of captions) {
       const captionPx = caption === '' ? 0 : TEXT_HEIGHT_PX + 2;
@@ -123,7 +126,7 @@ export const drawLabels = (context: CanvasRenderingContext2D, options: SiteLabel
         const at = { x: align(measureCaption(caption)), y: box.y + TEXT_HEIGHT_PX / 2 };
         context.font = CAPTION_FONT;
         context.textAlign = 'left';
-        drawText(context, caption, at, { colour: paint.text, paint });
+        drawText(context, caption, at, { colour: isLatched ? paint.bad : paint.text, paint });
       }
       badges.forEach(({ badge, width }, k) => {
         const y = box.y + captionPx + (k + 0.5) * BADGE_ROW_PX;

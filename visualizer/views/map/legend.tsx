@@ -1,5 +1,6 @@
 /** The map legend, including a summary of the current preemptions and network faults. */
 import { ROLE_SYMBOLS, SUSPENDED_SYMBOL } from '../../elements/badge.ts';
+import { listLatched } from '../../model/district-view.ts';
 import { listPreemptions, type PreemptionView } from '../../model/preemptions.ts';
 import { formatIds } from '../../model/wording.ts';
 import type { PaneProps } from '../../view-model/view-model.ts';
@@ -40,6 +41,7 @@ export const MapLegend = ({ model }: PaneProps) => {
   const playback = model.throttledFrame.value;
   const { network, nodes } = playback?.district ?? {};
   const preemptions = playback ? listPreemptions(playback.district, playback.t) : [];
+  const latched = playback ? listLatched(playback.district) : [];
   const [example] = (!model.source.logged && nodes?.values()) || [];
   const isPartitioned = network && network.sides.length > 0;
   return (
@@ -51,6 +53,7 @@ export const MapLegend = ({ model }: PaneProps) => {
       {isPartitioned && (
         <p class="bad">✕ partitioned: {network.sides.map((side) => side.join(' ')).join(' | ')}</p>
       )}
+      {latched.length > 0 && <p class="bad">◯ latched after a fault: {formatIds(latched)}</p>}
       {preemptions.length > 0 && (
         <p class="preemptions">preemption {summarisePreemptions(preemptions)}</p>
       )}

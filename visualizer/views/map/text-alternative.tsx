@@ -6,7 +6,7 @@
 import { useMemo } from 'preact/hooks';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
-import { formatIntersection } from '../../model/district-view.ts';
+import { formatIntersection, listLatched } from '../../model/district-view.ts';
 import { resolveLamps } from '../../model/inferred-lamps.ts';
 import { formatPreemption, listPreemptions } from '../../model/preemptions.ts';
 import { labelRole } from '../../model/role-labels.ts';
@@ -18,6 +18,7 @@ export const MapText = ({ model }: PaneProps) => {
   const { district } = playback;
   const { streets, nodes } = district;
   const preemptions = listPreemptions(district, playback.t);
+  const latched = listLatched(district);
   return (
     <ul class="unseen" aria-label="Intersections">
       {streets.intersections.map((intersection) => {
@@ -31,7 +32,8 @@ export const MapText = ({ model }: PaneProps) => {
           .map(
             (one) => `; ${formatPreemption(one)}${one.next ? `, on the way to ${one.next}` : ''}`,
           );
-        const heading = `${formatIntersection(streets, intersection.id)}: ${nodeLabels.join(', ')}${calls.join('')}`;
+        const latch = latched.includes(intersection.id) ? '; latched after a fault' : '';
+        const heading = `${formatIntersection(streets, intersection.id)}: ${nodeLabels.join(', ')}${latch}${calls.join('')}`;
         return <Row key={intersection.id} id={intersection.id} heading={heading} lamps={lamps} />;
       })}
     </ul>
