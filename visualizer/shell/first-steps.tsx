@@ -65,7 +65,7 @@ export const FirstSteps = ({ model }: { model: ViewModel }) => {
           renderButton(`Restart ${node}`, { kind: 'restart', node }, `restart ${node}`),
         )}
       </div>
-      <p class="outcome" role="status" aria-label="Outcome" data-failed={!!attempt?.error}>
+      <p class="attempt" role="status" aria-label="Outcome" data-failed={!!attempt?.error}>
         {attempt ? (
           (attempt.error ?? attempt.tracker.describe(frame.t))
         ) : (
