@@ -61,7 +61,12 @@ const Confirmation = (props: Props & { readonly onClose: () => void }) => {
   };
   return (
     <dialog ref={dialog} class="confirmation" aria-labelledby={titleId} onClose={onClose}>
-      <form onSubmit={confirm}>
+      {/* The key that is held, or the double click, which has opened the dialog must not confirm it. */}
+      <form
+        onSubmit={confirm}
+        onKeyDown={(event) => event.key === 'Enter' && event.repeat && event.preventDefault()}
+        onClick={(event) => event.detail > 1 && event.preventDefault()}
+      >
         <h2 id={titleId}>{title}?</h2>
         {children}
         <label class="field">

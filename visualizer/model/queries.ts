@@ -20,6 +20,8 @@ export const queryTable = {
     toMs: unixTimeSchema,
     isSequel: Type.Boolean(),
   }),
+  /** Says when the plan that runs by hand ends, if it has a duration. */
+  planEnd: Type.Object({}),
 } as const;
 
 /** The answer to each query. It travels as JSON. */
@@ -28,6 +30,7 @@ export interface QueryAnswers {
   /** The excerpt as the node has encoded it. */
   eventLog: string;
   midnightPlans: readonly Plan[];
+  planEnd: { readonly untilMs?: number | undefined };
 }
 
 export type QueryKind = keyof typeof queryTable;

@@ -36,6 +36,7 @@ const handlers: {
     const { plans } = readAgreedPlans({ state, district });
     return running ? [running, ...plans] : plans;
   },
+  planEnd: (_, { session }) => ({ untilMs: session.state().planExpiry?.untilMs }),
   planNames: (_, { district, session }) =>
     readAgreedPlans({ state: session.state(), district }).plans.map(({ id }) => id),
 };

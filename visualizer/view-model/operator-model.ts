@@ -14,7 +14,7 @@ import {
 import type { Query, QueryAnswers, QueryKind } from '../model/queries.ts';
 import type { ConnectionState, Currency, Source } from '../sources/source.ts';
 
-/** Number of successful commands that stay listed. The others stay until they are dismissed. */
+/** A new command leaves this many successful ones listed. The others stay until they are dismissed. */
 const DONE_MAX = 2;
 
 export interface TrackedOutcome extends Outcome {
@@ -74,10 +74,10 @@ export class OperatorModel {
     const id = ++this.#lastId;
     const show = (outcome: Outcome) => {
       const others = this.outcomes.peek().filter((one) => one.id !== id);
-      const old = others.filter(({ status }) => status === 'done').slice(DONE_MAX - 1);
-      const kept = others.filter((one) => !old.includes(one));
-      this.outcomes.value = [{ ...outcome, id, title }, ...kept].sort((a, b) => b.id - a.id);
+      this.outcomes.value = [{ ...outcome, id, title }, ...others].sort((a, b) => b.id - a.id);
     };
+    const done = this.outcomes.peek().filter(({ status }) => status === 'done');
+    for (const old of done.slice(DONE_MAX)) this.dismiss(old.id);
     show({ status: 'sending', text: '', obstacles: [] });
     const outcome: Outcome = (await this.#page.source.service?.operate(operation, {
       reason,

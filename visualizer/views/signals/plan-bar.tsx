@@ -5,6 +5,7 @@ import type { Plan } from '../../../protocol/district/plan.ts';
 import { OperationButton } from '../../elements/operation-button.tsx';
 import { useQuery } from '../../elements/use-query.ts';
 import type { DistrictView } from '../../model/district-view.ts';
+import { formatExpiry } from '../../view-model/format.ts';
 import type { ViewModel } from '../../view-model/view-model.ts';
 import { useDuration } from './duration-field.tsx';
 
@@ -15,14 +16,18 @@ interface Props {
 
 export const PlanBar = ({ model, district }: Props) => {
   const { plan } = district.plan ?? {};
+  const isManual = plan !== undefined && isManualPlan(plan);
+  const isAsked = isManual && model.currency.value === 'present';
+  const query = isAsked ? ({ kind: 'planEnd' } as const) : undefined;
+  const { answer } = useQuery(model, query, district.log.at(-1)?.index);
   if (!plan) return null;
-  const isManual = isManualPlan(plan);
+  const end = answer ? ` ${formatExpiry(answer.untilMs, district.t)}` : '';
   return (
     <div class="plan-bar">
       <p>
         Plan <strong>{planNameOf(plan)}</strong>{' '}
         <span class={isManual ? 'warn' : 'faint'}>
-          {isManual ? 'runs by hand, and the schedule is suspended' : 'was selected automatically'}
+          {isManual ? `runs by hand${end}` : 'was selected automatically'}
         </span>
       </p>
       {model.operator.may({ kind: 'resumeSchedule' }) && (

@@ -62,7 +62,12 @@ export const testOperatorTasks = (room: ControlRoom): void => {
 
     await expectRow(page, 'x2').toMatch(/dark until .*\d\d:\d\d/);
 
-    await click(page, 'x2', 'End');
+    // Enter is held, and repeats in the confirmation.
+    await rowOf(page, 'x2').getByRole('button', { name: 'End' }).focus();
+    await page.keyboard.down('Enter');
+    await page.getByRole('dialog').waitFor();
+    await page.keyboard.down('Enter');
+    await page.keyboard.up('Enter');
     await confirm(page, 'End dark at x2');
     await click(page, 'x1', 'End');
     const ended = await confirm(page, 'End flash at x1');
@@ -81,7 +86,7 @@ export const testOperatorTasks = (room: ControlRoom): void => {
     await page.getByRole('dialog').getByLabel('Plan').selectOption('night');
     await page.getByLabel('Duration').fill('30');
     const run = await confirm(page, 'Run the plan night at all signals of town for 30 min');
-    await page.getByText('Plan night runs by hand').waitFor();
+    await page.getByText(/Plan night runs by hand until .*\d\d:\d\d/).waitFor();
     expect(await readOutcome(run)).toMatch(/^Done/);
     await expectRow(page, 'x2').toMatch(/coordinated\s+night/);
 

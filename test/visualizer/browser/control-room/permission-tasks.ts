@@ -12,7 +12,7 @@ import { open } from '../chromium.ts';
 import { type ControlRoom, OFFICE, POLLING } from './control-room.ts';
 import { confirm, listCommands, readOutcome, rowOf } from './operator-steps.ts';
 
-const UNCHECKED_CLIENT = fileURLToPath(new URL('unchecked-client.ts', import.meta.url));
+const UNCHECKED_CLIENT = fileURLToPath(new URL('run-unchecked-client.ts', import.meta.url));
 const NOBODY = ['setpriv', '--reuid=65534', '--regid=65534', '--clear-groups'];
 const FLASH: Operation = { kind: 'order', intersection: 'x1', order: 'flash' };
 
