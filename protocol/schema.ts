@@ -5,7 +5,7 @@
 import type { Static, TObject, TObjectOptions, TProperties, TSchema, TUnsafe } from 'typebox';
 import { Type } from './typebox.ts';
 
-export type { Static, TProperties, TSchema };
+export type { Static, TObject, TProperties, TSchema };
 export { Type };
 
 /** The schema of a count, a term or a log index. */

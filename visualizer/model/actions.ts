@@ -2,8 +2,7 @@
  * The actions that the web UI can perform on a district. In-browser simulations and live districts
  * share this list, and each data source declares which actions it supports.
  */
-import type { TObject } from 'typebox';
-import { type Static, Type } from '../../protocol/schema.ts';
+import { type Static, type TObject, Type } from '../../protocol/schema.ts';
 
 export const nameSchema = Type.String({ minLength: 1, maxLength: 200 });
 const node = { node: nameSchema };

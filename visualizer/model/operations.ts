@@ -4,13 +4,12 @@
  * those only to decide what it offers. `server/operation-handlers.ts` runs the commands.
  */
 
-import type { TObject } from 'typebox';
 import {
   type OperatorLimits,
   type RequiredPermission,
   WHOLE_DISTRICT,
 } from '../../protocol/cluster/operator-limits.ts';
-import { type Static, Type } from '../../protocol/schema.ts';
+import { type Static, type TObject, Type } from '../../protocol/schema.ts';
 import { createRequestSchema, nameSchema } from './actions.ts';
 
 export const DURATION_S_MAX = 366 * 86_400;
