@@ -161,3 +161,11 @@ test('the summary names the leader, and as unreachable only nodes that status ha
   ]);
   expect(formatStatusSummary({ ...status, alarms: [] })).toEqual([]);
 });
+
+test('status says which signals keep their cycle, and quotes a reason that it does not know', () => {
+  const reasons = ['fastRoad', 'slowStreet', 'later'];
+  const nodes = status.nodes.map((node, k) => ({ ...node, cycle: reasons[k] ?? '' }));
+  expect(format({ ...status, nodes })).toContain(
+    'Adaptive control\nkeeps the plan’s cycle (fast road): n1\nplans its own greens (no fast road): n2\nlater: n3',
+  );
+});
