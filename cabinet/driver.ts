@@ -523,7 +523,6 @@ class LampDriver implements Driver {
     this.#timelines.clear();
     // At a shared intersection, flashing amber and dark rest on a lease, which the change has ended.
     if (isShared(intersection)) this.#override = undefined;
-    this.#report(`loaded the description ${digestOf(intersection)}`);
     const { flasher } = this.#heads;
     if (this.#mode === 'latched') {
       flasher.show('latch', nowMs);

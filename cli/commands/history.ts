@@ -1,6 +1,10 @@
-/** `greenwave history`: lists what was changed, when and by whom, and undoes a change of timing. */
+/** `greenwave history`: lists the ended alarms and who changed what, and undoes a change of timing. */
 
 import { Option } from 'commander';
+import {
+  collectEndedAlarms,
+  selectEndedAlarms,
+} from '../../runtime/district/history/ended-alarms.ts';
 import { listHistoryItems } from '../../runtime/district/history/history-items.ts';
 import { undoEntry } from '../../runtime/district/history/undo-command.ts';
 import { formatDuration } from '../../runtime/durations.ts';
@@ -22,7 +26,7 @@ interface Options {
 const parseCount = integerInRange(1, 1_000_000_000);
 
 const definition = new ClusterCommand('history', { toleratesMistakes: true })
-  .option('--last <count>', 'list only the most recent entries', parseCount)
+  .option('--last <count>', 'list only the most recent entries and ended alarms', parseCount)
   .option('--intersection <id>', 'list only what concerns this intersection')
   .addOption(
     new Option('--undo <number>', 'restore the plan or schedule from before this entry')
@@ -35,6 +39,7 @@ const definition = new ClusterCommand('history', { toleratesMistakes: true })
       'Each entry has its number, time and author, the old and new values, and the `--reason` of ' +
         'its command. The leader verifies the key and sets the time. The user is the name that ' +
         'the client stated: the login name, or the value of `--by`.',
+      'The alarms that have ended come first, each with its start and end. The nodes report them.',
       'Orders, calls and the leader’s decisions never displace a person’s change of timing. ' +
         '`--undo` refuses if a value has been changed since. See docs/operate/history.md.',
     ],
@@ -67,18 +72,20 @@ export const historyCommand = withDistrictAction(
           : `undid entry ${number} after ${formatDuration(commitMs)}`;
       return finish(0, result, [outcome, ...formatChanges(changes)].join('\n'));
     }
-    const { result: history, finish } = await read(
-      (session) => {
+    const { result, finish } = await read(
+      async (session) => {
         const items = listHistoryItems(session.state(), selection);
         const { intersection: id } = selection;
         const isKnown = (one: string) =>
           session.intersections().has(one) ||
           items.some((item) => item.intersections.includes(one));
-        if (id === undefined || isKnown(id)) return items;
-        throw new OperatorError(`the district and its history have no intersection ${id}`);
+        if (id !== undefined && !isKnown(id))
+          throw new OperatorError(`the district and its history have no intersection ${id}`);
+        const endedAlarms = selectEndedAlarms(await collectEndedAlarms(session), selection);
+        return { history: items, endedAlarms };
       },
       { needsHistory: true },
     );
-    finish(0, { history }, formatHistory(history, district.timeZone));
+    finish(0, result, formatHistory(result, district.timeZone));
   },
 );

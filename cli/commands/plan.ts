@@ -175,7 +175,7 @@ committed as entry 44 of term 1, after 12 ms
         does: 'Resume the schedule',
         run: 'greenwave plan --automatic',
         prints: `progression released as entry 46 of term 1, after 12 ms
-Active plan: progression.t1.2`,
+Active plan: progression`,
       },
     ],
     exits: {

@@ -20,7 +20,7 @@ interface Connection {
   ) => Promise<Completion<R>>;
   /** Reads the replicated state, which needs no leader. */
   readonly read: <R>(
-    read: (session: DistrictSession) => R,
+    read: (session: DistrictSession) => R | Promise<R>,
     needs?: Pick<CommandOptions, 'needsHistory'>,
   ) => Promise<Completion<R>>;
 }

@@ -1,4 +1,6 @@
 /** Formats the output of `greenwave change`. */
+import { planNameOf } from '../../machines/district/commands/plan-ids.ts';
+import { formatSeconds } from '../../protocol/time-span.ts';
 import type {
   ChangeProposal,
   ChangeResult,
@@ -17,11 +19,13 @@ export const formatChangeProposal = (proposal: ChangeProposal): string => {
       : [`the lines marked ! remove a rule or shorten a time, and need --confirm ${confirmation}`]),
     ...(changesWiring
       ? ['signal groups or their wiring change, which needs a flash or dark order']
-      : []),
+      : [
+          `to change over, ${intersection} ends its greens and then shows all-red for at least ${formatSeconds(proposal.allRedS)}`,
+        ]),
     ...(replacedPlan === undefined
       ? []
       : [
-          `the active plan ${replacedPlan} no longer fits; the leader will select or compute another, unless an operator has set it`,
+          `the active plan ${planNameOf({ id: replacedPlan })} no longer fits; the leader will select or compute another, unless an operator has set it`,
         ]),
   ].join('\n');
 };

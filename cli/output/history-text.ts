@@ -2,8 +2,13 @@
 
 import { removeControlCharacters } from '../../protocol/cluster/audit.ts';
 import { type ChangeRow, formatChangeRows } from '../../runtime/district/history/change-rows.ts';
+import {
+  describeMissingAlarms,
+  type EndedAlarmItem,
+  type EndedAlarms,
+} from '../../runtime/district/history/ended-alarms.ts';
 import type { HistoryItem } from '../../runtime/district/history/history-items.ts';
-import { formatTimestamp } from './orders-table.ts';
+import { createTimestampFormatter } from '../../runtime/district/history/local-timestamp.ts';
 
 /** An entry may change every signal of eight plans. `--intersection` and `--json` show the rest. */
 const CHANGE_LINES_MAX = 20;
@@ -17,9 +22,11 @@ export const formatChanges = (changes: readonly ChangeRow[]): string[] => {
   ].map((line) => `  ${removeControlCharacters(line)}`);
 };
 
-const formatItem = (item: HistoryItem, timeZone: string | undefined): string[] => {
+type TimeFormatter = (atMs: number) => string;
+
+const formatItem = (item: HistoryItem, formatTime: TimeFormatter): string[] => {
   const { number, by, author, text, reason, changes } = item;
-  const time = by.atMs === undefined ? null : formatTimestamp(by.atMs, timeZone);
+  const time = by.atMs === undefined ? null : formatTime(by.atMs);
   const heading = [number, time, `${author}: ${removeControlCharacters(text)}`];
   return [
     heading.filter((part) => part !== null).join('  '),
@@ -28,8 +35,30 @@ const formatItem = (item: HistoryItem, timeZone: string | undefined): string[] =
   ];
 };
 
+const formatAlarm = (alarm: EndedAlarmItem, formatTime: TimeFormatter): string[] =>
+  [
+    `${formatTime(alarm.sinceMs)} to ${formatTime(alarm.untilMs)}  ${alarm.text}`,
+    ...alarm.details.map((line) => `  ${line}`),
+  ].map(removeControlCharacters);
+
+interface History {
+  readonly history: readonly HistoryItem[];
+  readonly endedAlarms: EndedAlarms;
+}
+
+/** The entries come last, so that they stay on the screen. */
 export const formatHistory = (
-  items: readonly HistoryItem[],
+  { history, endedAlarms }: History,
   timeZone: string | undefined,
-): string =>
-  items.flatMap((item) => formatItem(item, timeZone)).join('\n') || 'No commands are recorded.';
+): string => {
+  const formatTime = createTimestampFormatter(timeZone);
+  const alarms = [
+    ...endedAlarms.alarms.flatMap((alarm) => formatAlarm(alarm, formatTime)),
+    ...describeMissingAlarms(endedAlarms),
+  ];
+  const entries = history.flatMap((item) => formatItem(item, formatTime));
+  return [
+    ...(alarms.length > 0 ? ['Ended alarms', ...alarms, '', 'Entries'] : []),
+    ...(entries.length > 0 ? entries : ['No commands are recorded.']),
+  ].join('\n');
+};

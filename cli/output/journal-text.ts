@@ -4,6 +4,8 @@
  */
 
 import { stripVTControlCharacters, styleText } from 'node:util';
+import { describeCommand } from '../../machines/district/commands/entry-text.ts';
+import { planNameOf } from '../../machines/district/commands/plan-ids.ts';
 import type { SensorFault } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Fact } from '../../protocol/district/events/event.ts';
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
@@ -58,7 +60,7 @@ const formatLocalEvent = (event: Fact, node: string): string | undefined => {
     case 'election.lost':
       return styleText('yellow', `lost the leader of term ${event.term}: ${event.reason}`);
     case 'replica.committed':
-      return `#${event.index} ${formatLogCommand(event.command)}`;
+      return `#${event.index} ${describeCommand(event.command)}`;
     case 'orders.changed':
       return styleText(
         'cyan',
@@ -118,7 +120,10 @@ export const formatJournalLine = (line: JournalLine): string | undefined => {
     case 'mode':
       return styleText('cyan', `control mode: ${formatMode(line)}`);
     case 'timetable':
-      return styleText('cyan', `the node's own timetable selects the plan ${line.plan.id}`);
+      return styleText(
+        'cyan',
+        `the node's own timetable selects the plan ${planNameOf(line.plan)}`,
+      );
     case 'alarm':
       if (line.alarm === 'ordersUnknown' && line.standing === 'raised' && line.reason)
         return styleText('red', line.reason);

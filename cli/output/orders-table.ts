@@ -4,6 +4,7 @@ import { createLocalTimeConverter } from '../../actors/district/time/local-time.
 import { withSuspended } from '../../machines/district/commands/overrides.ts';
 import { formatAuthor } from '../../protocol/cluster/audit.ts';
 import { formatOverride } from '../../protocol/district/log/order-text.ts';
+import { createTimestampFormatter } from '../../runtime/district/history/local-timestamp.ts';
 import type { ReportedOrder } from '../../runtime/district/operator/district-status.ts';
 import { formatTimeOfDay } from '../../runtime/district/operator/timetable-rows.ts';
 import { formatTable } from '../../runtime/io/fitted-table.ts';
@@ -25,11 +26,8 @@ export const formatOrdersTable = (
   );
 
 /** Formats a time as `2026-12-24 17:30:05` in the district's time zone. */
-export const formatTimestamp = (atMs: number, timeZone: string | undefined): string => {
-  const { date, minute } = createLocalTimeConverter(timeZone)(atMs);
-  const seconds = String(Math.floor(atMs / 1000) % 60).padStart(2, '0');
-  return `${date} ${formatTimeOfDay(minute)}:${seconds}`;
-};
+export const formatTimestamp = (atMs: number, timeZone: string | undefined): string =>
+  createTimestampFormatter(timeZone)(atMs);
 
 /** Formats the expiry time of an override in the district's time zone. */
 export const formatExpiry = (untilMs: number | undefined, timeZone: string | undefined): string =>

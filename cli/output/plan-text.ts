@@ -1,5 +1,6 @@
 /** Formats the results of `greenwave plan`. */
 
+import { planNameOf } from '../../machines/district/commands/plan-ids.ts';
 import { formatUncoordinated } from '../../protocol/district/schedule-status.ts';
 import { formatTimeSpan } from '../../protocol/time-span.ts';
 import { findUnconfirmed, type PlanResult } from '../../runtime/district/operator/plan-adoption.ts';
@@ -15,7 +16,8 @@ export const formatPlanCommit = (
   { index, term, commitMs }: Pick<PlanResult, 'index' | 'term' | 'commitMs'>,
 ): string => `${subject} as entry ${index} of term ${term}, after ${formatDuration(commitMs)}`;
 
-export const formatPlanRelease = ({ plan }: PlanReleaseResult): string => `Active plan: ${plan}`;
+export const formatPlanRelease = ({ plan }: PlanReleaseResult): string =>
+  `Active plan: ${planNameOf({ id: plan })}`;
 
 /** Returns a line for an intersection that has confirmed the plan. */
 export const formatPlanEffect = (result: PlanResult, id: string): string | undefined => {

@@ -2,7 +2,7 @@
 
 import { styleText } from 'node:util';
 import { nameRole } from '../../protocol/cluster/raft-names.ts';
-import { summariseAlarms } from '../../protocol/district/alarms/alarm-summary.ts';
+import { createSiteLookup, summariseAlarms } from '../../protocol/district/alarms/alarm-summary.ts';
 import {
   STATUS_FIELD_NAMES,
   type StatusField,
@@ -10,7 +10,11 @@ import {
 } from '../../protocol/district/events/status-fields.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
-import { isPeerAlarm, isUrgent } from '../../protocol/district/status/alarm-rows.ts';
+import {
+  formatAlarmSubject,
+  isPeerAlarm,
+  isUrgent,
+} from '../../protocol/district/status/alarm-rows.ts';
 import { formatMode, type ModeReason } from '../../protocol/district/status/control-mode.ts';
 import { formatObstacle, type Obstacle } from '../../protocol/district/status/obstacle.ts';
 import { formatExclusion } from '../../protocol/district/status/retiming-exclusion.ts';
@@ -27,9 +31,8 @@ import type {
 import { formatTable } from '../../runtime/io/fitted-table.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 import { extractStreets, formatIntersection } from '../../visualizer/model/district-view.ts';
-import { formatLogTime } from './journal-text.ts';
 import { formatCalls, formatObstacles } from './obstacle-text.ts';
-import { formatOrdersTable } from './orders-table.ts';
+import { formatOrdersTable, formatTimestamp } from './orders-table.ts';
 import { formatPlanSets, formatSchedules } from './schedule-text.ts';
 import { formatTimeBases } from './time-base-text.ts';
 import { formatTimesToGreen } from './times-to-green.ts';
@@ -257,18 +260,21 @@ const formatAlarms = (
 ): string[] => {
   if (alarms.length === 0) return [];
   const running = nodes.filter(({ phi }) => phi === null || phi < district.timing.suspicionPhi);
+  const siteOf = createSiteLookup(nodes);
   const rows = summariseAlarms(alarms, running, invocation).flatMap((row) => {
     const { first, alarms, text } = row;
     const reasons = isBrief ? row.brief : row.reasons;
     const kinds = [...new Set(alarms.map(({ alarm }) => alarm))];
     const subjectsOf = (kind: string) =>
-      formatNames(alarms.flatMap(({ alarm, about }) => (alarm === kind && about) || []));
+      formatNames(
+        alarms.flatMap((one) => (one.alarm === kind && formatAlarmSubject(one, siteOf)) || []),
+      );
     const titles = kinds.map((kind) =>
       `${isUrgent(kind) ? styleText('red', kind) : kind} ${subjectsOf(kind)}`.trimEnd(),
     );
     const isAboutPeer = isPeerAlarm(first.alarm);
     const details = [
-      `since ${formatLogTime(first.sinceMs)}`,
+      `since ${formatTimestamp(first.sinceMs, district.timeZone)}`,
       // The text of an alarm about a peer names its reporters.
       ...(isAboutPeer ? [] : [`reported by ${formatNames(first.nodes)}`]),
       ...(first.by === undefined ? [] : [`acknowledged by ${first.by}`]),

@@ -21,6 +21,7 @@ import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { listAlarmRows } from '../../visualizer/model/alarm-rows.ts';
 import { applyLine } from '../../visualizer/model/apply-line.ts';
+import { isNewEntry } from '../../visualizer/model/clusters.ts';
 import {
   createEmptyView,
   createNodeView,
@@ -71,6 +72,8 @@ export class TerminalState {
    * runs do not record the geometry.
    */
   traffic: TrafficRecord | undefined;
+  /** The last line that repeated an entry, as a node does that has restarted or catches up. */
+  repeatedEntry: JournalLine | undefined;
   readonly #view: DistrictView;
   readonly #safetyChecker;
   readonly #waitChecker;
@@ -140,6 +143,9 @@ export class TerminalState {
   }
 
   applyLine(line: JournalLine): void {
+    const event = line.kind === 'fact' ? line.event : undefined;
+    if (event?.type === 'replica.committed' && !isNewEntry(this.#view, line.node, event))
+      this.repeatedEntry = line;
     applyLine(this.#view, line);
     this.#commit = Math.max(this.#commit, this.#view.nodes.get(line.node)?.commit ?? 0);
     switch (line.kind) {

@@ -53,7 +53,7 @@ export const createTerminalView = (
 
 /** Creates a display that prints events line by line, omitting individual lamp changes. */
 const createPlainView = (state: TerminalState, print: (line: string) => void): TerminalView => {
-  const formatLine = createLineFormatter();
+  const formatLine = createLineFormatter(state);
   let wasConverged = false;
   let trafficMs = 0;
   let lastWait: string | undefined;
@@ -82,7 +82,7 @@ const createPlainView = (state: TerminalState, print: (line: string) => void): T
 const createLiveView = (state: TerminalState): TerminalView => {
   const content = new DistrictPanel(state);
   const panel = new LivePanel((size) => content.render(size));
-  const formatLine = createLineFormatter();
+  const formatLine = createLineFormatter(state);
   return {
     handleJournalLine: (line) => {
       const text = formatLine(line);
@@ -110,11 +110,11 @@ const HIDDEN_EVENTS = new Set([
  * be printed. If several nodes report the same event within a short time, only the first report is
  * printed.
  */
-const createLineFormatter = () => {
+const createLineFormatter = (state: TerminalState) => {
   const printedAt = new Map<string, number>();
   const isNew = createAdmissionFilter();
   return (line: JournalLine): string | undefined => {
-    if (line.kind === 'mode' || !isNew(line)) return undefined;
+    if (line.kind === 'mode' || line === state.repeatedEntry || !isNew(line)) return undefined;
     if (line.kind === 'fact' && HIDDEN_EVENTS.has(line.event.type)) return undefined;
     const text = formatJournalLine(line);
     if (text === undefined) return undefined;

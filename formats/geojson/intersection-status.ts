@@ -63,7 +63,7 @@ export const readIntersectionStatuses = (file: string, district: string) => {
       green: [...new Set(greens)],
       alarms: status.alarms
         .filter((alarm) => concernsIntersection(alarm, { id, nodes }))
-        .map(formatAlarm),
+        .map((alarm) => formatAlarm(alarm)),
       orders: status.orders
         .filter(isHere)
         .map(({ order, of }) => (of === undefined ? order : `${order} ${of}`)),

@@ -1,6 +1,7 @@
 /** Tests the counters in the summary of `greenwave up`. */
 import { expect, test } from 'vitest';
 import { TerminalState } from '../../cli/up/terminal-state.ts';
+import { createTerminalView } from '../../cli/up/terminal-view.ts';
 import { createDistrict } from '../../simulation/district/generated-district.ts';
 import { createSimulation } from '../../simulation/district/simulation.ts';
 
@@ -61,4 +62,22 @@ test.each([
   expect(state.summary().unsafe).toEqual([]);
   state.checkLastLamps();
   expect(state.summary().unsafe).toHaveLength(count);
+});
+
+test('the entries that a restarted node applies again are not printed again', () => {
+  const state = new TerminalState(createDistrict(3));
+  const printed: string[] = [];
+  const view = createTerminalView(state, { isQuiet: false, print: (text) => printed.push(text) });
+  const command = { kind: 'order.give', intersection: 'x1', order: 'flash' } as const;
+  for (const [t, index] of [
+    [0, 7],
+    [60_000, 7],
+    [120_000, 8],
+  ] as const) {
+    const event = { type: 'replica.committed', index, term: 1, command } as const;
+    const line = { t, node: 'n1', kind: 'fact', event } as const;
+    state.applyLine(line);
+    view.handleJournalLine(line);
+  }
+  expect(printed.flatMap((text) => /#\d+/.exec(text) ?? [])).toEqual(['#7', '#8']);
 });

@@ -16,7 +16,7 @@ const LIMIT_MS = 240_000;
 const SHORT_DRIVE = ['--until', '200', '--seeds', '1..2'];
 const NODES_S = 70;
 /** The line of a log entry, which `up` prints when the nodes have committed a plan. */
-const ADOPTED = /#\d+ plan (am|midday|pm|night)\b/;
+const ADOPTED = /#\d+ leader: selects plan (am|midday|pm|night)\b/;
 
 warnIfSumoMissing('the first study from its third step');
 

@@ -57,6 +57,12 @@ test('--all is refused or committed as a whole, waits for a stopped node, and is
   });
   expect(returned.findFact('phases.changed')).toBeUndefined();
 
+  const { endedAlarms } = (await operate('town.key', 'history', '--intersection', absent)).json();
+  expect(endedAlarms).toMatchObject({ silentNodes: [], partialNodes: [] });
+  expect(endedAlarms.alarms).toContainEqual(
+    expect.objectContaining({ alarm: 'nodeLost', about: stopped }),
+  );
+
   for (const key of ['town.key', 'crew.key'])
     expect((await operate(key, 'retire', absent)).code).toBe(2);
   const retired = await operate('town.operator.key', 'retire', absent, '--by', 'bob');

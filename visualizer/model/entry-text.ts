@@ -1,8 +1,8 @@
 /** The text of a log entry in the Cluster view. Unlike the history, it compares admissions. */
 
+import { describeCommand } from '../../machines/district/commands/entry-text.ts';
 import { LEAVING } from '../../protocol/cluster/roster.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
-import { formatLogCommand } from '../../protocol/district/log/command-traits.ts';
 import { decodeCommand } from '../../protocol/district/log/decoded-command.ts';
 import type { LogEntry } from './district-view.ts';
 import { joinWithAnd } from './wording.ts';
@@ -20,7 +20,7 @@ export const formatEntry = (
   log: readonly LogEntry[],
 ): string => {
   const command = decodeCommand(written);
-  if (command.kind !== 'member.admit') return formatLogCommand(written);
+  if (command.kind !== 'member.admit') return describeCommand(written);
   if (command.features?.includes(LEAVING)) return `${command.node} asks to be retired`;
   const earlier = log.findLast(
     (one) =>
@@ -28,7 +28,7 @@ export const formatEntry = (
       (one.command.kind === 'district.admit' || one.command.kind === 'district.dismiss') &&
       one.command.node === command.node,
   );
-  if (earlier?.command.kind !== 'district.admit') return formatLogCommand(written);
+  if (earlier?.command.kind !== 'district.admit') return describeCommand(written);
   const former = earlier.command;
   const differences = DIFFERENCES.flatMap(([field, text]) =>
     canonicalJson(former[field] ?? null) === canonicalJson(command[field] ?? null) ? [] : text,

@@ -4,11 +4,12 @@
  * their start times; the steps are derived from the journal when a replay begins.
  */
 
+import { describeEffect } from '../../machines/district/commands/entry-text.ts';
 import { isSuccession } from '../../protocol/cluster/reason-codes.ts';
 import { LEAVING } from '../../protocol/cluster/roster.ts';
 import type { Fact } from '../../protocol/district/events/event.ts';
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
-import { formatLogCommand, isOperatorCommand } from '../../protocol/district/log/command-traits.ts';
+import { isOperatorCommand } from '../../protocol/district/log/command-traits.ts';
 import { decodeCommand } from '../../protocol/district/log/decoded-command.ts';
 import { MERGE_TEXT } from '../../protocol/district/log/log-commands.ts';
 import { findElectedTerm, logOf, viewCluster } from './clusters.ts';
@@ -188,7 +189,7 @@ const findEpisode = (before: DistrictView, line: JournalLine): Episode | undefin
   const commit = { fromMs: t, index, settledMs: t };
   const decoded = decodeCommand(command);
   if (decoded.kind !== 'roster.retire' || decoded.retire.nodes.length === 0)
-    return { kind: 'command', title: formatCommandTitle(formatLogCommand(command)), ...commit };
+    return { kind: 'command', title: formatCommandTitle(describeEffect(command)), ...commit };
   const faults = decoded.retire.nodes.map((id): Incident => ({ kind: 'retired', node: id }));
   return {
     kind: 'retirement',

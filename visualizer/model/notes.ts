@@ -6,9 +6,10 @@
  * finds. Such a report is given as a state or left out, because its time is not that of the event.
  */
 
+import { describeCommand, findAuthor } from '../../machines/district/commands/entry-text.ts';
 import type { Fact } from '../../protocol/district/events/event.ts';
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
-import { formatLogCommand } from '../../protocol/district/log/command-traits.ts';
+import { isOperatorCommand } from '../../protocol/district/log/command-traits.ts';
 import { findElectedTerm, isNewEntry } from './clusters.ts';
 import {
   type DistrictView,
@@ -134,12 +135,10 @@ const describeLocalEvent = (before: DistrictView, node: string, event: Fact): De
     case 'replica.committed': {
       if (!isNewEntry(before, node, event)) return undefined;
       const { command } = event;
-      if (command.kind === 'plan.adopt') return ['plan', `plan ${command.plan.id} committed`];
-      if (command.kind === 'order.give' || command.kind === 'order.end') {
-        return ['plan', formatLogCommand(command)];
-      }
-      if (command.kind !== 'preempt.call') return undefined;
-      return ['plan', `preemption requested for ${command.group} at ${command.intersection}`];
+      const isDecision = isOperatorCommand(command) || findAuthor(command) !== undefined;
+      // Buses would displace all other events.
+      if (!isDecision || command.kind === 'priority.call') return undefined;
+      return ['plan', describeCommand(command)];
     }
     default:
       return undefined;

@@ -1,5 +1,6 @@
 /** Displays the details of the selected node or intersection, and the actions available for it. */
 
+import { planNameOf } from '../../machines/district/commands/plan-ids.ts';
 import { OrderList } from '../elements/order-list.tsx';
 import type { Action } from '../model/actions.ts';
 import {
@@ -75,7 +76,7 @@ const NodePanel = ({ model, node, district }: NodePanelProps) => {
     ['Leader', node.leader],
     ['Term', isRunning ? node.term : undefined],
     ['Commit', isRunning ? node.commit : undefined],
-    ['Plan', node.plan],
+    ['Plan', node.plan && planNameOf({ id: node.plan })],
     ['Stage', node.stage],
     ['Mode', control?.mode],
     ['Reason', control?.reason],

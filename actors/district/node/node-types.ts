@@ -7,8 +7,10 @@ import type {
 } from '../../../machines/district/description/description-choice.ts';
 import type { nodeMachines } from '../../../machines/node.ts';
 import type { Forecast } from '../../../machines/signals/vehicle-detection/links/platoon-forecast.ts';
+import type { AlarmChange } from '../../../protocol/alarms.ts';
 import type { encode } from '../../../protocol/cluster/codec.ts';
 import type { AlarmKind } from '../../../protocol/district/alarm-table.ts';
+import type { AlarmRecord } from '../../../protocol/district/alarms/alarm-history.ts';
 import type { decode } from '../../../protocol/district/events/codec.ts';
 import type { ExcerptRequest } from '../../../protocol/district/events/event-log-messages.ts';
 import type { Message } from '../../../protocol/district/events/messages.ts';
@@ -114,6 +116,16 @@ export interface NodeOptions extends ClusterNodeOptions {
   readonly lacks?: readonly NodeFeature[];
   /** Reads the cabinet's event log for observers. Without it, the node serves no event log. */
   readonly readEventLog?: ReadExcerpt | undefined;
+  /** Keeps the ended alarms across incarnations, for `greenwave history`. `runNode` sets it. */
+  readonly alarmRecorder?: AlarmRecorder;
+}
+
+/** The alarm history of a node. Times are Unix times. */
+export interface AlarmRecorder {
+  recordChange(change: AlarmChange, atMs: number): void;
+  /** Ends the alarms of the previous incarnation. */
+  recordRestart(atMs: number): void;
+  listEnded(): AlarmRecord[];
 }
 
 /** The descriptions of a node's intersection. */
@@ -145,6 +157,8 @@ export interface SurveyOptions {
   readonly alarms?: boolean;
   /** Also subscribes to a `node.alarms` event after each change of an alarm. */
   readonly alarmChanges?: boolean;
+  /** Requests `node.alarms` with the ended alarms that each node keeps across restarts. */
+  readonly alarmHistory?: boolean;
   /** Requests signal forecasts, which arrive as `node.forecast` events. */
   readonly forecasts?: boolean;
   /** Requests the replicated state of this node, which arrives as `node.state` events. */

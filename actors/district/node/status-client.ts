@@ -17,14 +17,15 @@ export const createStatusClient = (
   });
 
   return {
-    survey: (forMs, { alarms, alarmChanges, forecasts, stateFrom } = {}) => {
+    survey: (forMs, { alarms, alarmChanges, alarmHistory, forecasts, stateFrom } = {}) => {
       if (!reply) return;
       wiring.sendMessage({
         type: 'phases.ask',
         reply,
         forMs,
-        ...((alarms || alarmChanges) && { alarms: true }),
+        ...((alarms || alarmChanges || alarmHistory) && { alarms: true }),
         ...(alarmChanges && { alarmChanges }),
+        ...(alarmHistory && { alarmHistory }),
         ...(forecasts && { forecast: true }),
         ...(stateFrom !== undefined && {
           stateFrom,

@@ -48,17 +48,19 @@ export const createStatusResponder = (
   options: ResolvedNodeOptions,
   description: GreenwaveNode['description'],
 ): Pick<GreenwaveNode, 'alarms' | 'forecast'> & { readonly watchers: AlarmRunner } => {
-  const { id, clock, wall } = options;
+  const { id, clock, wall, alarmRecorder } = options;
   const district = options.district.name;
   const intersection = intersectionOf(options.district, id)?.id;
 
   /** The observers that receive a report after each change of an alarm. */
   let subscribers: readonly Subscriber[] = [];
+  alarmRecorder?.recordRestart(wall());
   const alarms = new AlarmTracker({
     node: id,
     wall,
     onChange: (change) => {
       wiring.writeJournal({ t: wall(), kind: 'alarm', ...change });
+      alarmRecorder?.recordChange(change, wall());
       subscribers = subscribers.filter(({ untilMs }) => untilMs > clock.now());
       for (const subscriber of subscribers) sendAlarms(subscriber, getDetails());
     },
@@ -143,7 +145,8 @@ export const createStatusResponder = (
         const subscriber = { ...event.reply, untilMs: clock.now() + event.forMs };
         subscribers = withSubscriber(subscribers, subscriber, clock.now());
       }
-      if (event.alarms) sendAlarms(event.reply, { ...getDetails(), ...getPlanning() });
+      const history = event.alarmHistory && alarmRecorder && { history: alarmRecorder.listEnded() };
+      if (event.alarms) sendAlarms(event.reply, { ...getDetails(), ...getPlanning(), ...history });
     } else if (event.type === 'membership.announce') {
       if (event.forecast) forecastPublisher.subscribe(event, 0);
       if (event.alarms) sendAlarms(event, { ...getCommittedOrders(), ...getPlanning() });

@@ -55,7 +55,7 @@ import { applyNodeChange, listRetiredOnlyIn, validateNodeChange, withMembers } f
 type ChangeCommand = Pick<Decoded<'description.change'>, 'change' | 'intersection'>;
 
 /** Returns the longest time from the end of a green until any green may start. */
-const computeLongestClearanceMs = ({ groups, intergreensS = {} }: Intersection): number =>
+export const computeLongestClearanceMs = ({ groups, intergreensS = {} }: Intersection): number =>
   1000 *
   Math.max(
     ...groups.map(

@@ -11,7 +11,7 @@ import {
 } from '../../cabinet/fallback-notice.ts';
 import { formatNames } from '../../list-text.ts';
 import { completeCommands, type Invocation } from '../../suggested-command.ts';
-import { formatAlarm, type MergedAlarm } from '../status/alarm-rows.ts';
+import { formatAlarm, type MergedAlarm, type SiteLookup } from '../status/alarm-rows.ts';
 import { createAcceptLossCommand, describeWait, isWaiting } from '../status/startup-status.ts';
 import { explainAlarm } from './alarm-advice.ts';
 
@@ -41,6 +41,11 @@ export interface RunningNode {
   /** The start-up status, if the view knows it. */
   readonly startup?: string | undefined;
 }
+
+export const createSiteLookup =
+  (nodes: readonly RunningNode[]): SiteLookup =>
+  (id) =>
+    nodes.find(({ node }) => node === id)?.intersection;
 
 interface Reader {
   readonly running: readonly RunningNode[];
@@ -115,13 +120,12 @@ const findOutages = (alarms: readonly MergedAlarm[], running: readonly RunningNo
   });
   // A consequence belongs to the outage with the fewest reporters that explains it.
   const outages = found.sort((a, b) => a.first.nodes.length - b.first.nodes.length);
-  const findCause = ({ nodes, by }: MergedAlarm, explains: (outage: Outage) => boolean) =>
-    outages.find(
-      (outage) =>
-        explains(outage) &&
-        outage.first.by === by &&
-        nodes.every((node) => outage.first.nodes.includes(node)),
+  const findCause = ({ nodes, by }: MergedAlarm, explains: (outage: Outage) => boolean) => {
+    const causes = outages.filter(
+      (outage) => explains(outage) && nodes.every((node) => outage.first.nodes.includes(node)),
     );
+    return causes.find(({ first }) => first.by === by) ?? causes[0];
+  };
   for (const alarm of ofKind('fallbackActive')) {
     const isRunning = isSubjectRunning(alarm, running);
     findCause(alarm, ({ isPartition }) => isPartition === isRunning)?.fallbacks.push(alarm);
@@ -225,8 +229,11 @@ const toOutageRow = (outage: Outage, reader: Reader): AlarmRow => {
   const electionFaults = listElectionFaults(outage);
   // The text has been true only since the last of its nodes was lost.
   const sinceMs = Math.max(...lost.map((alarm) => alarm.sinceMs));
+  // An operator may name the lost nodes, or their intersections.
+  const acknowledged = fallbacks.flatMap((alarm) => alarm.by ?? []);
+  const by = first.by ?? (acknowledged.length >= lost.length ? acknowledged[0] : undefined);
   return {
-    first: { ...first, sinceMs },
+    first: { ...first, sinceMs, ...(by !== undefined && { by }) },
     alarms: [...lost, ...fallbacks, ...minorityAlarms],
     text: `${formatAlarm({ ...first, about: formatNames(subjectsOf(lost)) })}${suffix}`,
     brief: [...brief, ...electionFaults.slice(0, 1)],
@@ -264,7 +271,11 @@ const listLinkRows = (alarms: readonly MergedAlarm[]): AlarmRow[] => {
 };
 
 const toSingleRow = (first: MergedAlarm, reader: Reader): AlarmRow => {
-  const row = { first, alarms: [first], text: formatAlarm(first) };
+  const row = {
+    first,
+    alarms: [first],
+    text: formatAlarm(first, createSiteLookup(reader.running)),
+  };
   const isFallback = first.alarm === 'fallbackActive';
   if (isFallback && !isSubjectRunning(first, reader.running))
     return { ...row, ...explainFallbacks([first], reader) };

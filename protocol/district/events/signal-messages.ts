@@ -161,6 +161,7 @@ export const signalMessages = {
         Type.Boolean(),
         'True if the nodes should also send `node.alarms` whenever an alarm changes.',
       ),
+      alarmHistory: optional(Type.Boolean(), 'True if `node.alarms` should include `history`.'),
       forecast: optional(Type.Boolean(), 'True if the nodes should also send `node.forecast`.'),
       stateFrom: optional(nameSchema, 'The node that should also respond with `node.state`.'),
       omitsHistory,

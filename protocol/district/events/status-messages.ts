@@ -15,6 +15,7 @@ import {
 import { timeBaseStatusSchema } from '../../cluster/time-base.ts';
 import { quorumStatusSchema } from '../../quorum-status.ts';
 import { count, recordOf, Type } from '../../schema.ts';
+import { alarmRecordsSchema } from '../alarms/alarm-history.ts';
 import { entityId, GROUPS_MAX } from '../district.ts';
 import { CALLS_MAX, callStatusSchema } from '../log/calls.ts';
 import { descriptionStatusSchema } from '../log/intersection-change.ts';
@@ -56,6 +57,10 @@ export const statusMessages = {
       ended: optional(
         Type.Array(endedAlarmSchema, { maxItems: ENDED_ALARMS_MAX }),
         'The most recent alarms that have ended, oldest first, each with its end time (`untilMs`).',
+      ),
+      history: optional(
+        alarmRecordsSchema,
+        'The ended alarms that the node keeps across restarts. Included only if the request set `alarmHistory`.',
       ),
       orders: optional(
         Type.Array(orderSchema, { maxItems: ORDERS_MAX }),

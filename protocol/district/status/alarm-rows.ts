@@ -8,11 +8,25 @@ import { definitionOf } from '../alarm-table.ts';
 export const isPeerAlarm = (alarm: string): boolean =>
   definitionOf(alarm)?.text.includes('{about}') === true;
 
+/** Returns the intersection of a node, if it is known. */
+export type SiteLookup = (node: string) => string | null | undefined;
+
+/** Names what an alarm is about. The name of a sensor is unique only within its intersection. */
+export const formatAlarmSubject = (
+  { alarm, about, nodes }: MergedAlarm,
+  siteOf?: SiteLookup,
+): string | undefined => {
+  if (definitionOf(alarm)?.subject !== 'sensor') return about;
+  return `${about} at ${formatNames([...new Set(nodes.map((node) => siteOf?.(node) ?? node))])}`;
+};
+
 /**
  * Formats an alarm, such as `a4 has no lamp driver` or `n2 and n3 cannot reach n4`. An unknown
  * alarm kind is printed by its name.
  */
-export const formatAlarm = ({ alarm, about, nodes }: MergedAlarm): string => {
+export const formatAlarm = (merged: MergedAlarm, siteOf?: SiteLookup): string => {
+  const { alarm, nodes } = merged;
+  const about = formatAlarmSubject(merged, siteOf);
   const reporters = formatNames(nodes);
   const text = definitionOf(alarm)?.text ?? alarm;
   return isPeerAlarm(alarm)

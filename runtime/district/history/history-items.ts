@@ -1,6 +1,6 @@
 /** The history as the CLI and the web UI show it. */
 
-import { isPlanReleased, planNameOf } from '../../../machines/district/commands/plan-ids.ts';
+import { describeAdoption } from '../../../machines/district/commands/entry-text.ts';
 import {
   type Audit,
   formatAuthor,
@@ -35,13 +35,14 @@ const nameAuthor = ({ kind, by, isAutomatic }: HistoryEntry): string => {
   return isAutomatic || kind === 'merge.conflict' ? 'leader' : formatAuthor(by);
 };
 
-/** The id in the text of a selection has the leader's term in it, and reads like another plan. */
-const describeEntry = ({ kind, text, changes, isAutomatic }: HistoryEntry): string => {
+const describeEntry = ({ kind, text, changes }: HistoryEntry): string => {
   const plan = changes?.find((one) => one.kind === 'running')?.to;
-  if (kind !== 'plan.adopt' || !plan) return formatStoredText(text);
-  if (isPlanReleased(plan)) return 'returns to automatic plan selection';
-  return `${isAutomatic ? 'selects' : 'runs'} plan ${planNameOf(plan)}${isAutomatic ? '' : ' by hand'}`;
+  return kind === 'plan.adopt' && plan ? describeAdoption(plan) : formatStoredText(text);
 };
+
+/** The leader's first timing of a signal replaces none, so it changes nothing. */
+const listReplacements = ({ kind, changes = [], isAutomatic }: HistoryEntry) =>
+  kind === 'plan.adopt' && isAutomatic ? changes.filter(({ from }) => from !== undefined) : changes;
 
 interface Selection {
   /** Keeps the entries about this intersection or the whole district, and only their values. */
@@ -70,6 +71,6 @@ export const listHistoryItems = (
       author: nameAuthor(entry),
       reason: readReason(entry.by).reason ?? null,
       intersections: entry.intersections ?? [],
-      changes: describeChanges(entry.changes ?? [], descriptions).filter(isSelected),
+      changes: describeChanges(listReplacements(entry), descriptions).filter(isSelected),
     }));
 };

@@ -16,6 +16,7 @@ import { checkStoreLocation } from '../../store/store-location.ts';
 import { createNode } from '../create-node.ts';
 import { watchDistrictFile } from '../district-watch.ts';
 import { serveStartup } from '../sockets/startup-socket.ts';
+import { openAlarmFile } from '../store/alarm-file.ts';
 import { selectDataFolder } from '../store/default-store.ts';
 import { findUnknown } from '../store/district-store.ts';
 import { CabinetIo } from './cabinet-io.ts';
@@ -64,6 +65,7 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
     data === undefined || isSupervised() ? undefined : checkStoreLocation(data);
   if (locationWarning !== undefined) reporter.report(locationWarning);
   reporter.setAlarm('descriptionDiffers', options.fileProblem);
+  const alarmFile = await openAlarmFile({ data, report: reporter.report, clock: options.clock });
   const io = new CabinetIo(host, options, intersection);
   const monitoring = createCabinetMonitoring(host, options, intersection.id);
   const running = await startNode(host, {
@@ -82,6 +84,7 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
         readEventLog: options.readEventLog,
         waitForDistrict: options.waitForDistrict === true,
         mayHaveRealLamps: true,
+        alarmRecorder: alarmFile,
       }),
     onCreated: (node, { store }) => {
       monitoring.attach(node);
@@ -130,6 +133,7 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
       unwatchTimeZone();
       await monitoring.closeAround(running.stop);
       io.close();
+      await alarmFile.close();
     },
   };
 };

@@ -67,6 +67,8 @@ export interface DistrictClient {
    * changes for `forMs` milliseconds. The node `stateFrom` also supplies its replicated state.
    */
   survey(forMs: number, stateFrom?: string): void;
+  /** Sends one request for the alarms that the nodes keep across restarts. */
+  surveyAlarmHistory?(): void;
   close(): void;
 }
 

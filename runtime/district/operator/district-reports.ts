@@ -47,6 +47,8 @@ export class RejectionReasons {
 export class DistrictReports {
   /** The alarms, overrides and lamps of each node. */
   readonly byNode = new Map<string, InboundMessageOf<'node.alarms'>>();
+  /** The last report of each node that had its `history`. */
+  readonly alarmHistories = new Map<string, InboundMessageOf<'node.alarms'>>();
   /** The stage that each node serves. */
   readonly stages = new Map<string, InboundMessageOf<'phases.tell'>>();
   readonly peers = new Map<string, Peer>();
@@ -62,6 +64,8 @@ export class DistrictReports {
   record = (emitted: { readonly type: string }): void => {
     const event = emitted as BusEvent;
     this.arrivals.record(event, realClock.now());
+    if (event.type === 'node.alarms' && event.history)
+      remember(this.alarmHistories, event.from, event);
     if (event.type === 'node.alarms') remember(this.byNode, event.from, event);
     else if (event.type === 'phases.tell' && event.moment !== 'taken')
       remember(this.stages, event.from, event);

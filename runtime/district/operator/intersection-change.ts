@@ -8,8 +8,12 @@
  */
 
 import { randomUUID } from 'node:crypto';
+import { computeChangeoverRedMs } from '../../../cabinet/rules/timing-rules.ts';
 import { findChangeover } from '../../../machines/district/commands/changeovers.ts';
-import { doesPlanFit } from '../../../machines/district/commands/intersection-change.ts';
+import {
+  computeLongestClearanceMs,
+  doesPlanFit,
+} from '../../../machines/district/commands/intersection-change.ts';
 import { isDisputed, mergesOf } from '../../../machines/district/commands/merge-records.ts';
 import { validateCommand } from '../../../machines/district/replicated-state/apply-command.ts';
 import { digestOf } from '../../../protocol/digest.ts';
@@ -44,6 +48,8 @@ export interface ChangeProposal {
   readonly confirmation?: string;
   /** True if signal groups or their wiring change. */
   readonly changesWiring: boolean;
+  /** The least time for which all signals stay red in the changeover, after their greens have ended. */
+  readonly allRedS: number;
   /** The id of the active plan, if it does not fit the new description. */
   readonly replacedPlan?: string;
   /** The edits of plans that the new description would not fit. The change is then refused. */
@@ -74,6 +80,11 @@ export const proposeChange = (state: State, next: Intersection): ChangeProposal 
   );
   const isRelaxing = differences.some(({ effect }) => effect === 'relaxing');
   const { plan } = state;
+  // The nodes and the lamp driver each wait for the time that they compute.
+  const redsMs = [agreed, next].flatMap((one) => [
+    computeLongestClearanceMs(one),
+    computeChangeoverRedMs(one),
+  ]);
   const unfitEdits = listUnfitEdits(state, agreed, next);
   return {
     intersection: next.id,
@@ -82,6 +93,7 @@ export const proposeChange = (state: State, next: Intersection): ChangeProposal 
     differences,
     ...(isRelaxing && { confirmation: digestOf([from, to]).slice(0, CONFIRMATION_CHARS) }),
     changesWiring: !hasSameWiring(agreed, next),
+    allRedS: Math.max(...redsMs) / 1000,
     ...(plan && !doesPlanFit(plan, agreed, next) && { replacedPlan: plan.id }),
     ...(unfitEdits.length > 0 && { unfitEdits }),
   };

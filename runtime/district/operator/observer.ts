@@ -66,6 +66,8 @@ const PROGRESS_TIMEOUT_MS = 5_000;
 const REJECTION_GRACE_MS = 2_000;
 /** How long to wait for a heartbeat of the leader and for the entries that it announces. */
 const CATCH_UP_TIMEOUT_MS = 2_000;
+/** Every request replaces the subscription, so this one outlasts the interval at which `watch` renews it. */
+const HISTORY_SUBSCRIPTION_MS = 15_000;
 
 const CLOSED = new OperatorError('the observer has left the district');
 
@@ -350,6 +352,10 @@ class JoinedObserver implements Observer {
 
   survey(forMs: number, stateFrom?: string): void {
     this.node.survey(forMs, { alarms: true, stateFrom });
+  }
+
+  surveyAlarmHistory(): void {
+    this.node.survey(HISTORY_SUBSCRIPTION_MS, { alarmHistory: true });
   }
 
   close(): void {

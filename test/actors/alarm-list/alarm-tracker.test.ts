@@ -114,7 +114,7 @@ test('the district’s alarm list shows urgent alarms first and merges the same 
     (list, change, t) => applyAlarmChange(list, change, t),
     [],
   );
-  expect(mergeAlarms(alarms).map(formatAlarm)).toEqual([
+  expect(mergeAlarms(alarms).map((one) => formatAlarm(one))).toEqual([
     'x3 is latched after a fault',
     'n1 and n2 cannot reach n4',
   ]);

@@ -120,6 +120,11 @@ test('the leader’s decisions have entries, with the values that no named plan 
   );
 });
 
+test('the leader’s first selection lists no values, because it replaces none', () => {
+  const first = run(found('a', x1, x2, x3), select(AM));
+  expect(listHistoryItems(first)).toMatchObject([{ text: 'selects plan AM', changes: [] }]);
+});
+
 test('a selection by intersection omits the entries and values of the others', () => {
   const state = run(base, by('ann', order('x2')), by('ann', adopt(createPlan('fair', 25))));
   const items = listHistoryItems(state, { intersection: 'x1' });

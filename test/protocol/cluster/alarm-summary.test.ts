@@ -93,6 +93,24 @@ test.each<[string, DistrictAlarm[], string[]]>([
   expect(rows.flatMap((row) => row.alarms)).toHaveLength(mergeAlarms(alarms).length);
 });
 
+test.each([
+  ['its node', { by: 'ann' }, {}],
+  ['its intersection', {}, { by: 'ann' }],
+])('a crash stays one row when an operator acknowledges %s', (_, ofNode, ofIntersection) => {
+  const rows = summarise([
+    ...raise('nodeLost', '12', '3', ofNode),
+    ...raise('fallbackActive', '12', '3', ofIntersection),
+  ]);
+  expect(rows.map(({ text, first }) => [text, first.by])).toEqual([
+    ['n1 and n2 cannot reach n3', 'ann'],
+  ]);
+});
+
+test('the row of a failed sensor names its intersection', () => {
+  const alarm = { node: 'n2', alarm: 'sensorFailed', about: 'people E-ped', sinceMs: 0 };
+  expect(summarise([alarm], '12')[0]?.text).toBe('people E-ped at a2 has failed');
+});
+
 test('only a node from which the view has no news may be on its fallback cycle', () => {
   expect(summarise(lose('1', '23'), '12').map(({ text, brief }) => [text, ...brief])).toEqual([
     ['n1 cannot reach n2', 'n2 is running, so check the network'],

@@ -112,7 +112,9 @@ test('an alarm is shown until the node reports that it has been cleared', async 
     await cluster.advance(1_000);
   };
   const shown = () =>
-    mergeAlarms(historyOf(lines).at(Number.POSITIVE_INFINITY).alarms).map(formatAlarm);
+    mergeAlarms(historyOf(lines).at(Number.POSITIVE_INFINITY).alarms).map((one) =>
+      formatAlarm(one),
+    );
   first?.node.alarms.raise('storeFailed', 'the disk is full');
   await requestAlarms();
   await requestAlarms();

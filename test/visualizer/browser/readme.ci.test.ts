@@ -137,7 +137,9 @@ test('the district gives way to a fire engine, and shows the failure of its lead
   expect(untested).toEqual([]);
   const up = run(start);
   await up.waitFor(/(^n\d +\d+ .* s\d \(.*\n){6}/m);
-  await expect.poll(() => up.output, { timeout: 4 * WAIT_MS }).toMatch(/#\d+ plan /);
+  await expect
+    .poll(() => up.output, { timeout: 4 * WAIT_MS })
+    .toMatch(/#\d+ leader: selects plan /);
   const screens: string[] = [];
   for (const command of readCommands('Give way to a fire engine'))
     screens.push((await runToEnd(command)).screen);

@@ -14,7 +14,7 @@ const KINDS: readonly (readonly [kind: NoteKind, symbol: string, label: string])
   ['view', '◎', 'membership'],
   ['process', '⚙', 'process'],
   ['fault', '✕', 'fault'],
-  ['plan', '≡', 'plan'],
+  ['plan', '≡', 'command'],
   ['trouble', '!', 'problem'],
 ];
 
@@ -30,9 +30,9 @@ export const NoteList = ({ model, playback }: { model: ViewModel; playback: Play
     hiddenKinds.value = [...next];
   };
   return (
-    <section class="list" aria-label="History">
+    <section class="list" aria-label="Events">
       <header>
-        <h2>History</h2>
+        <h2>Events</h2>
         <div class="filters">
           {KINDS.map(([kind, symbol, label]) => (
             <button
@@ -48,7 +48,7 @@ export const NoteList = ({ model, playback }: { model: ViewModel; playback: Play
         </div>
       </header>
       {notes.length === 0 ? (
-        <p class="empty">Elections, faults and plan changes of the selected kinds appear here.</p>
+        <p class="empty">Elections, faults and commands of the selected kinds appear here.</p>
       ) : (
         <ol class="scrolled">
           {notes.toReversed().map((note) => (
