@@ -63,7 +63,7 @@ export const historyCommand = withDistrictAction(
     if (number !== undefined) {
       const { result, finish } = await run({
         needsHistory: true,
-        prepare: (session) => undoEntry(session, number, reason),
+        prepare: (session) => undoEntry(session, { number, reason }),
       });
       const { index, commitMs = 0, changes } = result;
       const outcome =

@@ -1,7 +1,7 @@
 /** Formats the output of `greenwave history`. */
 
 import { removeControlCharacters } from '../../protocol/cluster/audit.ts';
-import { type ChangeRow, formatChangeRows } from '../../runtime/district/history/change-rows.ts';
+import { type ChangeRow, summariseChangeRows } from '../../runtime/district/history/change-rows.ts';
 import {
   describeMissingAlarms,
   type EndedAlarmItem,
@@ -10,17 +10,8 @@ import {
 import type { HistoryItem } from '../../runtime/district/history/history-items.ts';
 import { createTimestampFormatter } from '../../runtime/district/history/local-timestamp.ts';
 
-/** An entry may change every signal of eight plans. `--intersection` and `--json` show the rest. */
-const CHANGE_LINES_MAX = 20;
-
-export const formatChanges = (changes: readonly ChangeRow[]): string[] => {
-  const lines = formatChangeRows(changes);
-  const omitted = lines.length - CHANGE_LINES_MAX;
-  return [
-    ...lines.slice(0, CHANGE_LINES_MAX),
-    ...(omitted > 0 ? [`and ${omitted} more, which history --intersection or --json lists`] : []),
-  ].map((line) => `  ${removeControlCharacters(line)}`);
-};
+export const formatChanges = (changes: readonly ChangeRow[]): string[] =>
+  summariseChangeRows(changes).map((line) => `  ${removeControlCharacters(line)}`);
 
 type TimeFormatter = (atMs: number) => string;
 

@@ -1,11 +1,11 @@
 /** Formats the results of `greenwave plan`. */
 
 import { planNameOf } from '../../machines/district/commands/plan-ids.ts';
+import { type Difference, formatDifferenceValue } from '../../protocol/district/plan-review.ts';
 import { formatUncoordinated } from '../../protocol/district/schedule-status.ts';
 import { formatTimeSpan } from '../../protocol/time-span.ts';
 import { findUnconfirmed, type PlanResult } from '../../runtime/district/operator/plan-adoption.ts';
 import type { PlanReleaseResult } from '../../runtime/district/operator/plan-change.ts';
-import type { Difference } from '../../runtime/district/operator/plan-differences.ts';
 import type { PlanProposal } from '../../runtime/district/operator/plan-proposal.ts';
 import { formatDuration } from '../../runtime/durations.ts';
 import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
@@ -29,9 +29,6 @@ export const formatPlanEffect = (result: PlanResult, id: string): string | undef
     : `${id}: received`;
 };
 
-const formatValue = (value: Difference['from']): string =>
-  typeof value === 'number' ? `${value} s` : (value ?? '–');
-
 export const formatDifferences = (differences: readonly Difference[]): string =>
   formatTable(
     ['plan', 'intersection', 'value', 'old', 'new'],
@@ -39,8 +36,8 @@ export const formatDifferences = (differences: readonly Difference[]): string =>
       plan,
       intersection,
       field,
-      formatValue(from),
-      formatValue(to),
+      formatDifferenceValue(from),
+      formatDifferenceValue(to),
     ]),
   );
 

@@ -748,6 +748,12 @@ export const districtSchema = Type.Object(
           'IANA time zone for time-of-day plans and for the midnight from which offsets count, such as Europe/Berlin. A command that adds a timetable requires it. Default: the time zone of most hosts.',
       }),
     ),
+    lengthUnit: Type.Optional(
+      Type.Enum(['m', 'ft'], {
+        description:
+          'With `ft`, the web UI shows feet and mph. The file itself is always in metres. Default: `m`.',
+      }),
+    ),
     holidays: holidaysField,
     forcedHoursMax: Type.Optional(
       Type.Number({

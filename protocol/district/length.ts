@@ -3,6 +3,26 @@ import { roundToHundredths } from '../arithmetic.ts';
 
 export const FOOT_M = 0.3048;
 
+/** The units in which drawings state distances and speeds, each with its size in SI units. */
+export const DISPLAY_UNITS = {
+  m: { length: 'm', lengthM: 1, long: 'km', longM: 1000, speed: 'km/h', speedMps: 1 / 3.6 },
+  ft: {
+    length: 'ft',
+    lengthM: FOOT_M,
+    long: 'mi',
+    longM: 1609.344,
+    speed: 'mph',
+    speedMps: 0.44704,
+  },
+} as const;
+export type LengthUnit = keyof typeof DISPLAY_UNITS;
+
+export const formatDistance = (distanceM: number, unit: LengthUnit = 'm'): string =>
+  `${Math.round(distanceM / DISPLAY_UNITS[unit].lengthM)} ${unit}`;
+
+export const formatSpeed = (speedMps: number, unit: LengthUnit = 'm'): string =>
+  `${Math.round(speedMps / DISPLAY_UNITS[unit].speedMps)} ${DISPLAY_UNITS[unit].speed}`;
+
 /** The factor to metres, by suffix. A bare number is in metres. */
 export const LENGTH_UNITS: Readonly<Record<string, number>> = { '': 1, m: 1, ft: FOOT_M };
 

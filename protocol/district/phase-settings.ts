@@ -46,3 +46,11 @@ export const tabulatePhases = <Phase>(
   rows: PhaseRows<Phase>,
   phases: readonly Phase[],
 ): SheetCell[][] => Object.entries(rows).map(([name, read]) => [name, ...phases.map(read)]);
+
+/** A titled part of a timing sheet. */
+export interface SheetBlock {
+  readonly title: string;
+  /** The first row of each table has its headings. */
+  readonly tables: readonly SheetCell[][][];
+  readonly notes: readonly string[];
+}

@@ -29,6 +29,8 @@ export interface District {
    * applies.
    */
   readonly timeZone?: string;
+  /** The unit in which the web UI shows distances. */
+  readonly lengthUnit?: 'm' | 'ft';
   /** Dates that count as holidays for plans. */
   readonly holidays?: readonly string[];
   /**
@@ -59,6 +61,7 @@ export const withDefaults = (file: DistrictFile): District => {
     plans = [],
     timetable,
     timeZone,
+    lengthUnit,
     holidays,
     forcedHoursMax,
     fallbackCycle,
@@ -74,6 +77,7 @@ export const withDefaults = (file: DistrictFile): District => {
     ...(timetable && { timetable }),
     ...(numbered && { numbered }),
     ...(timeZone !== undefined && { timeZone }),
+    ...(lengthUnit !== undefined && { lengthUnit }),
     ...(holidays !== undefined && { holidays }),
     ...(forcedHoursMax !== undefined && { forcedHoursMax }),
     ...(fallbackCycle !== undefined && { fallbackCycle }),

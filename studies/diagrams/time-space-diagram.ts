@@ -5,6 +5,7 @@
  * passes every signal on green.
  */
 
+import { DISPLAY_UNITS } from '../../protocol/district/length.ts';
 import type { Corridor, CorridorDirection } from '../../simulation/time-space/corridor.ts';
 import type { Polylines } from '../../simulation/time-space/vehicle-line.ts';
 import type { LampInterval, TimeRange } from '../../simulation/traffic/lamp-strip.ts';
@@ -83,8 +84,7 @@ const PLAN_LAYOUT: Layout = { ...PAGE_LAYOUT, left: 235, right: 755 };
 /** The height of a plot that shares its page with text. */
 const COMPACT_HEIGHT_PX = 300;
 const PLAN_LABEL_CHARACTERS = 22;
-const METRIC = { length: 'm', lengthM: 1, speed: 'km/h', speedMps: 1 / 3.6 };
-const IMPERIAL = { length: 'ft', lengthM: 0.3048, speed: 'mph', speedMps: 0.44704 };
+const { m: METRIC, ft: IMPERIAL } = DISPLAY_UNITS;
 const LEGEND_ROW_PX = 18;
 /**
  * Two lower limits on the plot height: one in pixels per metre of corridor, and one in pixels per

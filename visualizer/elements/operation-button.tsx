@@ -21,6 +21,8 @@ interface Props {
   readonly hint?: string;
   readonly disabled?: boolean;
   readonly onOpen?: () => void;
+  /** Called with each outcome, up to and including the last. */
+  readonly onProgress?: (outcome: Outcome) => void;
   readonly onEnded?: (outcome: Outcome) => void;
 }
 
@@ -49,7 +51,7 @@ const PermittedButton = (props: Props) => {
 };
 
 const Confirmation = (props: Props & { readonly onClose: () => void }) => {
-  const { model, operation, title, children, onEnded, onClose } = props;
+  const { model, operation, title, children, onProgress, onEnded, onClose } = props;
   const dialog = useRef<HTMLDialogElement>(null);
   const [reason, setReason] = useState('');
   const titleId = useId();
@@ -57,7 +59,9 @@ const Confirmation = (props: Props & { readonly onClose: () => void }) => {
   const confirm = (event: Event) => {
     event.preventDefault();
     dialog.current?.close();
-    void model.operator.operate(operation, { title, reason: reason.trim() }).then(onEnded);
+    void model.operator
+      .operate(operation, { title, reason: reason.trim(), onProgress })
+      .then(onEnded);
   };
   return (
     <dialog ref={dialog} class="confirmation" aria-labelledby={titleId} onClose={onClose}>

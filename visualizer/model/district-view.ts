@@ -197,6 +197,7 @@ export interface Note {
 export interface Streets {
   readonly intersections: readonly Intersection[];
   readonly links: readonly Link[];
+  readonly lengthUnit?: District['lengthUnit'];
   /** Display names from the district file, if any, keyed by intersection id. */
   readonly names?: Readonly<Record<string, string>>;
   /** The ids of the intersections at which traffic drives on the left, if any. */
@@ -205,7 +206,13 @@ export interface Streets {
   readonly timeZone?: string | undefined;
 }
 
-export const extractStreets = ({ intersections, links, numbered, timeZone }: District): Streets => {
+export const extractStreets = ({
+  intersections,
+  links,
+  numbered,
+  timeZone,
+  lengthUnit,
+}: District): Streets => {
   const named = numbered?.intersections.flatMap(({ id, name }) => (name ? [[id, name]] : [])) ?? [];
   const leftHand =
     numbered?.intersections.flatMap(({ id, drivingSide }) =>
@@ -216,6 +223,7 @@ export const extractStreets = ({ intersections, links, numbered, timeZone }: Dis
     links,
     ...(timeZone !== undefined && { timeZone }),
     ...(leftHand.length > 0 && { leftHand }),
+    ...(lengthUnit && { lengthUnit }),
     ...(named.length > 0 && { names: Object.fromEntries(named) }),
   };
 };
@@ -328,7 +336,7 @@ export const createEmptyView = (name: string, streets: Streets): DistrictView =>
 /** Adds any new intersections to the district model, together with their nodes and links. */
 export const addStreets = (
   district: DistrictView,
-  { intersections, links, names, leftHand, timeZone }: Streets,
+  { intersections, links, names, leftHand, timeZone, lengthUnit }: Streets,
 ): void => {
   const known = new Set(district.streets.intersections.map(({ id }) => id));
   const added = intersections.filter(({ id }) => !known.has(id));
@@ -349,6 +357,7 @@ export const addStreets = (
       other.from === from && other.to === to;
   district.streets = {
     ...district.streets,
+    ...(lengthUnit && { lengthUnit }),
     ...(names && { names }),
     ...(leftHand && { leftHand }),
     ...(timeZone !== undefined && { timeZone }),

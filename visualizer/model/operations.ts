@@ -11,6 +11,7 @@ import {
 } from '../../protocol/cluster/operator-limits.ts';
 import { type Static, type TObject, Type } from '../../protocol/schema.ts';
 import { createRequestSchema, nameSchema } from './actions.ts';
+import { timingEditSchema } from './records.ts';
 
 export const DURATION_S_MAX = 366 * 86_400;
 /** Without it, a command lasts until another one ends it. */
@@ -57,6 +58,20 @@ export const operationTable = {
     command: 'plan',
     intersections: [WHOLE_DISTRICT],
   })),
+  /** Changes one signal's offset and splits. Without a named plan, a copy of the whole plan runs. */
+  editTiming: define(timingEditSchema, ({ intersection, plan }) => ({
+    command: 'plan',
+    intersections: [plan === undefined ? WHOLE_DISTRICT : intersection],
+  })),
+  /** Undoes an entry of the history. `atMs` and `intersections` are those of its row. */
+  undo: define(
+    Type.Object({
+      number: Type.Integer({ minimum: 1 }),
+      atMs: Type.Optional(Type.Number()),
+      intersections: Type.Array(nameSchema),
+    }),
+    ({ intersections }) => ({ command: 'plan', intersections }),
+  ),
 } as const;
 
 export type OperationKind = keyof typeof operationTable;

@@ -2,11 +2,20 @@
  * What the web UI can ask its server about a live district, besides the journal. A query changes
  * nothing, so a read-only server answers it too. `server/query-handlers.ts` has the answers.
  */
-import { nameSchema } from '../../protocol/cluster/log-commands.ts';
 import { unixTimeSchema } from '../../protocol/district/events/event-log-messages.ts';
+import type { SheetBlock } from '../../protocol/district/phase-settings.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
+import type { EditableTiming, EditPreview } from '../../protocol/district/plan-review.ts';
 import { type Static, Type } from '../../protocol/schema.ts';
-import { createRequestSchema } from './actions.ts';
+import { createRequestSchema, nameSchema } from './actions.ts';
+import {
+  type EndedAlarmRow,
+  type EntryRow,
+  type Listing,
+  listingSchema,
+  type Reading,
+  timingEditSchema,
+} from './records.ts';
 
 export const queryTable = {
   /** Lists the plans that an operator can run by hand. */
@@ -22,6 +31,12 @@ export const queryTable = {
   }),
   /** Says when the plan that runs by hand ends, if it has a duration. */
   planEnd: Type.Object({}),
+  timingSheet: Type.Object({ intersection: nameSchema }),
+  /** Computes the result of an edit, and commits nothing. */
+  timingPreview: timingEditSchema,
+  history: listingSchema,
+  /** Asks every node for the alarms that have ended. */
+  endedAlarms: listingSchema,
 } as const;
 
 /** The answer to each query. It travels as JSON. */
@@ -31,6 +46,11 @@ export interface QueryAnswers {
   eventLog: string;
   midnightPlans: readonly Plan[];
   planEnd: { readonly untilMs?: number | undefined };
+  timingSheet: { reading: Reading; blocks: SheetBlock[]; timings: EditableTiming[] };
+  timingPreview: EditPreview;
+  history: Listing<EntryRow>;
+  /** `gaps` says whose alarms may be missing. */
+  endedAlarms: Listing<EndedAlarmRow> & { gaps: string[] };
 }
 
 export type QueryKind = keyof typeof queryTable;

@@ -61,6 +61,7 @@ export const createDistrictService = ({ district, observer }: ServiceOptions): D
       return await handleOperation(operation, {
         district,
         user: observer.author().user ?? '',
+        reason,
         run,
       });
     } catch (error) {

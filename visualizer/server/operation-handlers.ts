@@ -1,6 +1,7 @@
 /** Maps each operation of `model/operations.ts` to the dispatch of its CLI command, and words the result. */
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { formatNames } from '../../protocol/list-text.ts';
+import { undoEntry } from '../../runtime/district/history/undo-command.ts';
 import { acknowledgeAlarms } from '../../runtime/district/operator/alarm-acknowledgement.ts';
 import type { OperatorCommand } from '../../runtime/district/operator/command-runner.ts';
 import type {
@@ -13,8 +14,13 @@ import {
 } from '../../runtime/district/operator/order-effect-text.ts';
 import { prepareOrder } from '../../runtime/district/operator/order-submission.ts';
 import { findUnconfirmed, type PlanResult } from '../../runtime/district/operator/plan-adoption.ts';
-import { adoptNamedPlan, releasePlan } from '../../runtime/district/operator/plan-change.ts';
+import {
+  adoptNamedPlan,
+  commitProposal,
+  releasePlan,
+} from '../../runtime/district/operator/plan-change.ts';
 import { clearCalls } from '../../runtime/district/operator/preemption.ts';
+import { proposeTimingEdit } from '../../runtime/district/timing-sheet/timing-edit.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import type { Operation, OperationKind, Outcome } from '../model/operations.ts';
 
@@ -27,6 +33,7 @@ interface Report {
 export interface OperationContext {
   readonly district: District;
   readonly user: string;
+  readonly reason: string;
   /** Runs a command, reports its progress, and adds the user and the reason to its log entries. */
   readonly run: <R>(command: {
     readonly needs?: SessionOptions['needs'];
@@ -115,6 +122,34 @@ const handlers: {
     run({
       prepare: releasePlan,
       ended: () => ({ text: 'The schedule selects the plan again.' }),
+    }),
+
+  editTiming: (edit, { district, run }) =>
+    run({
+      prepare: async (session) => {
+        await session.client.catchUp?.();
+        const proposal = proposeTimingEdit({ state: session.state(), district }, edit);
+        return commitProposal(session, proposal);
+      },
+      committed: awaitsLamps,
+      ended: (result) =>
+        result.nodes.length === 0 && !result.unchanged
+          ? { text: 'The plan has these values the next time that it runs.' }
+          : reportPlan(result),
+    }),
+
+  undo: ({ number, atMs }, { reason, run }) =>
+    run({
+      prepare: (session) => undoEntry(session, { number, atMs, reason }),
+      ended: ({ obstructed }) =>
+        obstructed.length === 0
+          ? {
+              text: 'The old values are committed. A signal takes them up at its next safe change.',
+            }
+          : {
+              isDone: false,
+              text: `The old values are committed, but ${formatNames(obstructed)} cannot follow them yet.`,
+            },
     }),
 };
 

@@ -6,7 +6,9 @@ import type { DistrictSession } from '../../runtime/district/operator/district-s
 import { EventLogClient } from '../../runtime/district/operator/event-log-client.ts';
 import type { Observer } from '../../runtime/district/operator/observer.ts';
 import { readAgreedPlans } from '../../runtime/district/operator/plan-proposal.ts';
+import { previewTimingEdit } from '../../runtime/district/timing-sheet/timing-edit.ts';
 import type { Query, QueryAnswers, QueryKind } from '../model/queries.ts';
+import { answerEndedAlarms, answerHistory, answerTimingSheet } from './record-answers.ts';
 
 export interface QueryContext {
   readonly district: District;
@@ -39,6 +41,11 @@ const handlers: {
   planEnd: (_, { session }) => ({ untilMs: session.state().planExpiry?.untilMs }),
   planNames: (_, { district, session }) =>
     readAgreedPlans({ state: session.state(), district }).plans.map(({ id }) => id),
+  timingSheet: answerTimingSheet,
+  timingPreview: (edit, { district, session }) =>
+    previewTimingEdit({ state: session.state(), district }, edit),
+  history: answerHistory,
+  endedAlarms: answerEndedAlarms,
 };
 
 export const handleQuery = <K extends QueryKind>(query: Query<K>, context: QueryContext) =>

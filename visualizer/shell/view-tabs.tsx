@@ -20,7 +20,7 @@ export const ViewTabs = ({ selectedId, hasShortcuts, onSelect }: Props) => (
         role="tab"
         aria-selected={id === selectedId}
         tabIndex={id === selectedId ? 0 : -1}
-        title={hasShortcuts ? `${title} (${k + 1})` : title}
+        title={hasShortcuts && k < 9 ? `${title} (${k + 1})` : title}
         onClick={() => onSelect(id)}
       >
         {title}

@@ -23,6 +23,12 @@ export interface TrackedOutcome extends Outcome {
   readonly title: string;
 }
 
+interface CommandOptions {
+  readonly title: string;
+  readonly reason: string;
+  readonly onProgress?: ((outcome: Outcome) => void) | undefined;
+}
+
 interface PageState {
   readonly source: Source;
   readonly connection: ReadonlySignal<ConnectionState>;
@@ -69,12 +75,13 @@ export class OperatorModel {
   /** Gives a command, lists its progress in `outcomes`, and resolves to its last outcome. */
   async operate(
     operation: Operation,
-    { title, reason }: { readonly title: string; readonly reason: string },
+    { title, reason, onProgress }: CommandOptions,
   ): Promise<Outcome> {
     const id = ++this.#lastId;
     const show = (outcome: Outcome) => {
       const others = this.outcomes.peek().filter((one) => one.id !== id);
       this.outcomes.value = [{ ...outcome, id, title }, ...others].sort((a, b) => b.id - a.id);
+      onProgress?.(outcome);
     };
     const done = this.outcomes.peek().filter(({ status }) => status === 'done');
     for (const old of done.slice(DONE_MAX)) this.dismiss(old.id);

@@ -11,6 +11,7 @@
 import type { ComponentType } from 'preact';
 import type { PaneProps } from '../view-model/view-model.ts';
 import { ClusterPane } from './cluster/cluster.tsx';
+import { HistoryPane } from './history/history.tsx';
 import { IntersectionPane } from './intersection/intersection.tsx';
 import { StreetMapPane } from './map/street-map.tsx';
 import { MeasuresPane } from './measures/measures.tsx';
@@ -18,6 +19,7 @@ import { MessagesPane } from './messages/messages.tsx';
 import { SignalsPane } from './signals/signals.tsx';
 import { StatechartsPane } from './statecharts/statecharts.tsx';
 import { TimeSpacePane } from './time-space/time-space.tsx';
+import { TimingPane } from './timing/timing.tsx';
 
 interface View {
   /** Identifies the view in URLs. */
@@ -35,4 +37,6 @@ export const views: readonly View[] = [
   { id: 'messages', title: 'Messages', Pane: MessagesPane },
   { id: 'intersection', title: 'Intersection', Pane: IntersectionPane },
   { id: 'signals', title: 'Signals', Pane: SignalsPane },
+  { id: 'timing', title: 'Timing', Pane: TimingPane },
+  { id: 'history', title: 'History', Pane: HistoryPane },
 ];

@@ -1,4 +1,5 @@
 /** Imports Synchro's UTDF files from disk. `import-utdf.ts` converts their content. */
+
 import type { Timetable } from '../../../protocol/district/plan-timetable.ts';
 import { checkTimeZone, describeMissingTimeZone } from '../../../protocol/district/time-zone.ts';
 import { parseTimetable } from '../../../runtime/district/operator/timetable-rows.ts';
@@ -15,6 +16,7 @@ import type { ImportedDistrict, Warning } from '../../import/imported-district.t
 import { isStreetMap } from '../../import/map-format.ts';
 import { readControllers } from '../utdf/controller-reader.ts';
 import { listingAllDefects } from '../utdf/defects.ts';
+import { readUnits } from '../utdf/streets.ts';
 import { isUtdf, readTables, SynchroError, type Tables } from '../utdf/tables.ts';
 import { createEmptyFileError } from '../utdf/utdf-decoding.ts';
 import { readUtdfText } from '../utdf/utdf-text.ts';
@@ -89,6 +91,7 @@ export const importSynchro = async (
   const district = {
     ...imported.district,
     ...(timeZone !== undefined && { timeZone }),
+    ...(readUnits(first.tables, () => {}).lengthM !== 1 && { lengthUnit: 'ft' as const }),
     ...(timetable && { timetable }),
   };
   onProgress?.('validating the district');

@@ -102,3 +102,14 @@ export const formatChangeRows = (rows: readonly ChangeRow[]): string[] => {
     return `${place && `${place}: `}${values.join('; ')}`;
   });
 };
+
+/** An entry may change every signal of eight plans. */
+const LINES_MAX = 20;
+
+/** Like `formatChangeRows`, but with a limited number of lines. */
+export const summariseChangeRows = (rows: readonly ChangeRow[]): string[] => {
+  const lines = formatChangeRows(rows);
+  const omitted = lines.length - LINES_MAX;
+  const rest = `and ${omitted} more, which the history of each intersection lists`;
+  return [...lines.slice(0, LINES_MAX), ...(omitted > 0 ? [rest] : [])];
+};

@@ -8,21 +8,10 @@ import type {
   SignalTiming,
 } from '../../../protocol/district/log/plan-settings.ts';
 import { hasNumberedPhases, listPhaseSplits } from '../../../protocol/district/phase-splits.ts';
+import type { Difference, PlanValue } from '../../../protocol/district/plan-review.ts';
 import { listScheduleRows } from './timetable-rows.ts';
 
-/** A time in seconds, or a text. */
-type Value = number | string;
-type Values = ReadonlyMap<string, Value>;
-
-/** One value that changes. It lacks `from` if it is added, and `to` if it is removed. */
-export interface Difference {
-  readonly plan?: string;
-  readonly intersection?: string;
-  /** Such as `cycle`, `offset`, `phase 4`, `stage ns`, `schedule mon 07:00` or `holidays`. */
-  readonly field: string;
-  readonly from?: Value;
-  readonly to?: Value;
-}
+type Values = ReadonlyMap<string, PlanValue>;
 
 export const listDifferences = (
   changes: readonly SettingChange[],
@@ -60,7 +49,7 @@ const listValues = (
 
 const listTimingValues = (timing: SignalTiming, description: Intersection | undefined): Values => {
   const { cycleS, offsetS, splits, free, coordinated, fixedForceOffs } = timing;
-  const values = new Map<string, Value>([
+  const values = new Map<string, PlanValue>([
     ['cycle', cycleS],
     ['offset', offsetS],
   ]);

@@ -65,7 +65,7 @@ export interface PlanProposal {
 }
 
 /** The state and the operator's district file. */
-interface Source {
+export interface PlanSource {
   readonly state: State;
   readonly district: Pick<District, 'intersections'> & PlanFields;
 }
@@ -74,7 +74,7 @@ interface Source {
  * Until a district has loaded its plans, those of the operator's file stand in for them. That needs
  * evidence that a load is to come, because a district whose files have no plans never loads any.
  */
-export const readAgreedPlans = ({ state, district }: Source): AgreedPlans => {
+export const readAgreedPlans = ({ state, district }: PlanSource): AgreedPlans => {
   const { plan } = state;
   const runsFile = plan && district.plans?.some((stated) => isSelectionOf(plan, stated));
   return agreedPlansOf(
@@ -90,7 +90,7 @@ export const requireActivePlan = (state: State): Plan => {
 };
 
 /** Returns an agreed plan without its hours. Throws an `OperatorError` that lists the valid ids. */
-export const requireNamedPlan = (source: Source, id: string): Plan => {
+export const requireNamedPlan = (source: PlanSource, id: string): Plan => {
   const { plans } = readAgreedPlans(source);
   const found = plans.find((one) => one.id === id);
   if (found) return { id, cycleS: found.cycleS, intersections: found.intersections };
@@ -99,15 +99,24 @@ export const requireNamedPlan = (source: Source, id: string): Plan => {
 };
 
 /** Returns the id of the agreed plan that runs, unless the running plan is computed or foreign. */
-const findRunningName = (source: Source): string | undefined => {
+const findRunningName = (source: PlanSource): string | undefined => {
   const { plan } = source.state;
   return readAgreedPlans(source).plans.find(({ id }) => plan && runsNamedPlan(plan, id))?.id;
 };
 
 /** True if the district starts any plan by the time of day. */
-const hasSchedule = (source: Source): boolean => {
+const hasSchedule = (source: PlanSource): boolean => {
   const { plans, timetable } = readAgreedPlans(source);
   return timetable !== undefined || plans.some(({ hours }) => hours);
+};
+
+/** Returns the `plan` that a request changes. Unless it is computed or foreign, the log has it as `stored`. */
+export const selectEditedPlan = (source: PlanSource, request: PlanRequest) => {
+  const { state } = source;
+  const name = request.plan ?? findRunningName(source);
+  const stored = name === undefined ? undefined : requireNamedPlan(source, name);
+  const plan = stored ? withSubstitutes(stored, state, request) : requireActivePlan(state);
+  return { plan, stored };
 };
 
 /**
@@ -115,11 +124,9 @@ const hasSchedule = (source: Source): boolean => {
  *
  * @throws {@link OperatorError} for an unknown name, or if the changed plan is invalid.
  */
-export const proposePlanChange = (source: Source, request: PlanRequest): PlanProposal => {
+export const proposePlanChange = (source: PlanSource, request: PlanRequest): PlanProposal => {
   const { state, district } = source;
-  const name = request.plan ?? findRunningName(source);
-  const stored = name === undefined ? undefined : requireNamedPlan(source, name);
-  const plan = stored ? withSubstitutes(stored, state, request) : requireActivePlan(state);
+  const { plan, stored } = selectEditedPlan(source, request);
   const intersections = [
     ...new Map(
       [...district.intersections, ...intersectionsOf(state)].map((one) => [one.id, one]),
@@ -174,7 +181,7 @@ export const restrictToRoster = (plan: Plan, state: State): Plan => {
 };
 
 /** True if the operator's file has a plan of this name, with other values than the agreed one. */
-export const differsFromFile = (source: Source, id: string): boolean => {
+export const differsFromFile = (source: PlanSource, id: string): boolean => {
   const stated = source.district.plans?.find((plan) => plan.id === id);
   if (!stated) return false;
   const agreed = toSettings({ plans: [requireNamedPlan(source, id)] });

@@ -4,18 +4,12 @@ import {
   formatRecall,
   type PhaseRows,
   SAFETY_ROWS,
+  type SheetBlock,
   type SheetCell,
   tabulatePhases,
 } from '../../../protocol/district/phase-settings.ts';
 import type { PhaseColumn } from './phase-columns.ts';
 import type { SheetTiming, SignalSheet, TimingSheet } from './timing-sheet.ts';
-
-export interface SheetBlock {
-  readonly title: string;
-  /** The first row of each table has its headings. */
-  readonly tables: readonly SheetCell[][][];
-  readonly notes: readonly string[];
-}
 
 const PHASE_ROWS: PhaseRows<PhaseColumn> = {
   Phase: ({ phase = 'other' }) => phase,

@@ -42,7 +42,7 @@ export const LogTable = ({ playback }: { playback: PlaybackFrame }) => {
                 <tr key={index} title={JSON.stringify(command, null, 1).slice(0, 2000)}>
                   <td class="number">{index}</td>
                   <td class="number">{term}</td>
-                  <td>{formatEntry({ index, term, command, atMs }, log)}</td>
+                  <td class="command">{formatEntry({ index, term, command, atMs }, log)}</td>
                   <td class="number">{formatTimestamp(atMs)}</td>
                 </tr>
               ))}

@@ -4,6 +4,7 @@
  * intersection's line, and those for the opposite direction are below it.
  */
 
+import { useId } from 'preact/hooks';
 import type { Corridor } from '../../../simulation/time-space/corridor.ts';
 import type { Polylines } from '../../../simulation/time-space/vehicle-line.ts';
 import type { Size } from '../../elements/use-size.ts';
@@ -43,6 +44,9 @@ export const Diagram = (props: Props) => {
   const { model, corridor, scene, district, size, column, trajectories = [] } = props;
   const frame = computeFrame(corridor, size, column);
   const { span, nowMs } = scene;
+  // The drawing of a plan alone has no present, and no past to seek to.
+  const hasPresent = nowMs >= span.fromMs;
+  const clipId = useId();
   const x = createTimeScale(frame, span);
   const y = createDistanceScale(frame, corridor);
   const axisFrame = { ...frame, top: 0, height: frame.bottom };
@@ -67,11 +71,11 @@ export const Diagram = (props: Props) => {
         aria-label="Time-space diagram. Text descriptions precede and follow it."
       >
         <Hatching />
-        <clipPath id="time-space-plot">
+        <clipPath id={clipId}>
           <rect {...plot} y={0} height={frame.height} />
         </clipPath>
         <TimeAxis frame={frame} span={span} cycleStarts={scene.cycleStarts} hasLabels={false} />
-        <g clip-path="url(#time-space-plot)">
+        <g clip-path={`url(#${clipId})`}>
           {scene.ways.map((wayScene) => (
             <Bands
               key={wayScene.way.name}
@@ -82,7 +86,14 @@ export const Diagram = (props: Props) => {
             />
           ))}
           <TrajectoryLines trajectories={trajectories} x={x} y={y} />
-          <rect class="veil" {...plot} x={x(nowMs)} width={Math.max(0, x(span.toMs) - x(nowMs))} />
+          {hasPresent && (
+            <rect
+              class="veil"
+              {...plot}
+              x={x(nowMs)}
+              width={Math.max(0, x(span.toMs) - x(nowMs))}
+            />
+          )}
           {scene.ways.map((wayScene, wayIndex) => (
             <g key={wayScene.way.name} data-way={wayScene.way.name}>
               {wayScene.stops.map(({ stop, shown, planned }) => (
@@ -98,8 +109,8 @@ export const Diagram = (props: Props) => {
             </g>
           ))}
         </g>
-        <NowLine frame={frame} x={x(nowMs)} />
-        <g clip-path="url(#time-space-plot)">
+        {hasPresent && <NowLine frame={frame} x={x(nowMs)} />}
+        <g clip-path={`url(#${clipId})`}>
           {scene.ways.map((wayScene, wayIndex) => (
             <BandwidthLabels
               key={wayScene.way.name}
@@ -123,7 +134,7 @@ export const Diagram = (props: Props) => {
         ))}
         <LeaderLines labels={labels} frame={frame} />
         <text class="axis-title" x={2} y={12}>
-          Distance along the street (m)
+          Distance along the street ({district.streets.lengthUnit ?? 'm'})
         </text>
       </svg>
       {/* A separate drawing, so that the axis stays visible while a long corridor is scrolled. */}
@@ -131,14 +142,16 @@ export const Diagram = (props: Props) => {
         <TimeAxis frame={axisFrame} span={span} cycleStarts={[]} />
         <TimeAxisTitle frame={axisFrame} span={span} />
       </svg>
-      <button
-        type="button"
-        class="ground"
-        tabIndex={-1}
-        aria-label="Seek to the clicked time"
-        style={toCssBox(plot)}
-        onClick={seek}
-      />
+      {hasPresent && (
+        <button
+          type="button"
+          class="ground"
+          tabIndex={-1}
+          aria-label="Seek to the clicked time"
+          style={toCssBox(plot)}
+          onClick={seek}
+        />
+      )}
       {labels.map((label) => (
         <StopLabel
           key={label.intersection.id}

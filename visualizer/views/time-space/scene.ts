@@ -159,6 +159,25 @@ export const buildTimeSpaceScene = (input: SceneInput): TimeSpaceScene => {
   };
 };
 
+/** Number of cycles in the drawing of a plan alone. */
+const PLANNED_CYCLES = 2;
+
+/** Builds the scene of a plan alone, from the start of its cycle. Its bars are the planned lamps. */
+export const buildPlannedScene = (corridor: Corridor, plan: Plan): TimeSpaceScene => {
+  const span = { fromMs: 0, toMs: PLANNED_CYCLES * plan.cycleS * 1000 };
+  const marginMs = computeTravelMs(corridor) + plan.cycleS * 1000;
+  const dataSpan = { fromMs: -marginMs, toMs: span.toMs + marginMs };
+  const schedule = { plan, aheadMs: 0, sinceMs: dataSpan.fromMs };
+  const times = { nowMs: dataSpan.fromMs, observedUntilMs: dataSpan.fromMs };
+  const context = { changes: new Map(), schedule, dataSpan, ...times };
+  const ways = corridor.ways.map((way) => {
+    const scene = buildWayScene(way, context, plan);
+    const stops = scene.stops.map(({ stop, planned }) => ({ stop, shown: planned, planned: [] }));
+    return { ...scene, stops };
+  });
+  return { span, ...times, schedule, cycleStarts: listCycleStarts(schedule, span), ways };
+};
+
 interface StripContext {
   readonly changes: SceneInput['changes'];
   readonly schedule: Schedule | undefined;

@@ -3,6 +3,7 @@
  * intersections are moved apart, and a leader line joins each label to its true position.
  */
 import type { Intersection } from '../../../protocol/district/district.ts';
+import { formatDistance } from '../../../protocol/district/length.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { Corridor } from '../../../simulation/time-space/corridor.ts';
 import { type DistrictView, formatIntersection, type Streets } from '../../model/district-view.ts';
@@ -134,7 +135,8 @@ export const StopLabel = ({ model, district, label, column }: Props) => {
     >
       <b>{column.names.get(id)}</b>
       <span>
-        {Math.round(distanceM)} m{control && ` · ${control}`}
+        {formatDistance(distanceM, district.streets.lengthUnit)}
+        {control && ` · ${control}`}
       </span>
     </button>
   );

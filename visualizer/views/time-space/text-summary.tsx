@@ -3,16 +3,22 @@
  * screen readers, and the legend.
  */
 
+import { formatDistance, formatSpeed, type LengthUnit } from '../../../protocol/district/length.ts';
 import { hasCycle } from '../../../protocol/district/plan.ts';
 import { findLampAt } from '../../../simulation/traffic/lamp-strip.ts';
 import type { TimeSpaceScene, WayScene } from './scene.ts';
+
+interface Props {
+  readonly scene: TimeSpaceScene;
+  readonly unit: LengthUnit | undefined;
+}
 
 const formatBandMs = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
 
 const toDataAttribute = (ms: number | undefined) =>
   ms === undefined ? undefined : (ms / 1000).toFixed(1);
 
-export const BandSummary = ({ scene }: { scene: TimeSpaceScene }) => (
+export const BandSummary = ({ scene, unit }: Props) => (
   <ul class="band-words" aria-label="Green bands">
     {scene.ways.map((wayScene, wayIndex) => (
       <li
@@ -26,7 +32,7 @@ export const BandSummary = ({ scene }: { scene: TimeSpaceScene }) => (
           <path d={wayIndex === 0 ? 'M1 10L15 1' : 'M1 1L15 10'} />
         </svg>{' '}
         <b>{wayScene.way.name}</b>{' '}
-        <span class="faint">at {Math.round(wayScene.way.speedMps * 3.6)} km/h</span>{' '}
+        <span class="faint">at {formatSpeed(wayScene.way.speedMps, unit)}</span>{' '}
         {describePlannedBand(wayScene, scene)}
         {wayScene.measuredMs !== undefined && (
           <>
@@ -73,12 +79,12 @@ const describePlannedBand = (wayScene: WayScene, { schedule }: TimeSpaceScene) =
 };
 
 /** Lists each intersection and its current signal in each direction, for screen readers. */
-export const StopText = ({ scene }: { scene: TimeSpaceScene }) => (
+export const StopText = ({ scene, unit }: Props) => (
   <ul class="unseen" aria-label="Intersections of the corridor">
     {scene.ways.flatMap(({ way, stops }) =>
       stops.map(({ stop, shown }) => (
         <li key={`${way.name} ${stop.intersection.id}`}>
-          {stop.intersection.id} at {Math.round(stop.distanceM)} m, {way.name}{' '}
+          {stop.intersection.id} at {formatDistance(stop.distanceM, unit)}, {way.name}{' '}
           {stop.groups.join(' ')}: {findLampAt(shown, scene.observedUntilMs) ?? 'unknown'}
         </li>
       )),

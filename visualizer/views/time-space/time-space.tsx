@@ -3,6 +3,7 @@
  * states in recent cycles, the planned states, and the resulting green bands.
  */
 import { useMemo, useRef } from 'preact/hooks';
+import { DISPLAY_UNITS } from '../../../protocol/district/length.ts';
 import { hasCycle } from '../../../protocol/district/plan.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import { type Corridor, layOutCorridors } from '../../../simulation/time-space/corridor.ts';
@@ -114,14 +115,15 @@ export const TimeSpacePane = ({ model }: PaneProps) => {
   );
 };
 
-const formatCorridor = (corridor: Corridor, streets: Streets): string => {
+export const formatCorridor = (corridor: Corridor, streets: Streets): string => {
   const { stops } = corridor;
   const [first, last] = [stops[0], stops.at(-1)];
-  const km = ((last?.distanceM ?? 0) / 1000).toFixed(1);
+  const { long, longM } = DISPLAY_UNITS[streets.lengthUnit ?? 'm'];
+  const length = `${((last?.distanceM ?? 0) / longM).toFixed(1)} ${long}`;
   const ends = [first, last].map((stop) => abbreviate(stop?.intersection.id ?? '', ID_LENGTH_MAX));
   const street = findMainStreet(corridor, streets);
   const name = street === undefined ? ends.join(' – ') : abbreviate(street, 2 * ID_LENGTH_MAX);
-  return `${name} (${stops.length} signals, ${km} km)`;
+  return `${name} (${stops.length} signals, ${length})`;
 };
 
 interface DrawingsProps extends PaneProps {
@@ -166,7 +168,7 @@ const Drawings = ({ model, corridor, playback, cycles }: DrawingsProps) => {
   );
   return (
     <>
-      <BandSummary scene={scene} />
+      <BandSummary scene={scene} unit={district.streets.lengthUnit} />
       {scene.schedule && adaptiveCount > 0 && (
         <p class="faint">
           Adaptive signals ({adaptiveCount} of {corridor.stops.length}) need not follow the plan.
@@ -205,7 +207,7 @@ const Drawings = ({ model, corridor, playback, cycles }: DrawingsProps) => {
           leftPx={column.widthPx}
         />
       )}
-      <StopText scene={scene} />
+      <StopText scene={scene} unit={district.streets.lengthUnit} />
     </>
   );
 };
