@@ -48,7 +48,11 @@ import {
   type VerificationOptions,
   verifyInSumo,
 } from '../../studies/scenario/verification.ts';
-import { describeVerification, findsLoss } from '../../studies/scenario/verification-text.ts';
+import {
+  describeVerification,
+  findsClearLoss,
+  findsLoss,
+} from '../../studies/scenario/verification-text.ts';
 import { withProgress } from '../output/progress.ts';
 import { startProgressBar } from '../output/progress-bar.ts';
 import { printOutput } from '../output/result.ts';
@@ -128,7 +132,7 @@ export const runUtdfRetiming = async (
   const { retiming, summary, outputs, buildSheet } =
     verification && findsLoss(verification) ? fallback : proposed;
   const findings = verification ? describeVerification(verification, { isForced }) : [];
-  const objection = verification?.verdict === 'worse' ? findings[0] : undefined;
+  const objection = verification && findsClearLoss(verification) ? findings[0] : undefined;
   const fileVolumes = options.writeCounts ? 'counts' : 'input';
   const title =
     options.title ??
@@ -152,7 +156,7 @@ export const runUtdfRetiming = async (
         ...findings,
       ].join('\n');
   printOutput(text);
-  if (verification?.verdict === 'worse') process.exitCode = 1;
+  if (objection) process.exitCode = 1;
 };
 
 /** A city is too large for the schema of a district. */

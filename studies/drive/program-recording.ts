@@ -30,6 +30,8 @@ export interface ProgramRecordingOptions {
   readonly programs?: string | undefined;
   /** The end of the warm-up. */
   readonly measuredFromS?: number | undefined;
+  /** Further arguments for SUMO. */
+  readonly args?: readonly string[];
   /** Stops the run, which then rejects with the signal's reason. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -46,7 +48,7 @@ const LAMPS_BY_STATE: readonly (readonly [RegExp, Lamp])[] = [
 export const recordPrograms = async (
   scenario: SumoScenario,
   observed: { intersections: readonly Intersection[]; span: TimeRange | undefined },
-  { seed, teleportS, programs, measuredFromS, signal }: ProgramRecordingOptions,
+  { seed, teleportS, programs, measuredFromS, args = [], signal }: ProgramRecordingOptions,
 ) => {
   signal?.throwIfAborted();
   const { span } = observed;
@@ -66,7 +68,7 @@ export const recordPrograms = async (
     sights: true,
     pedestrianSeed: seed,
     environment: process.env,
-    args: ['--seed', `${seed}`, '--time-to-teleport', `${teleportS}`, ...results.args],
+    args: ['--seed', `${seed}`, '--time-to-teleport', `${teleportS}`, ...results.args, ...args],
   });
   const recording = new Recording({ intersections }, scenario.roads, span);
   const read = createLampReader(intersections, scenario);

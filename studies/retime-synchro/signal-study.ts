@@ -96,7 +96,10 @@ export const toSignalInput = ({
   ...prepared
 }: PreparedSignal): SignalInput => ({
   ...signal,
-  ...prepared,
+  isMaster: prepared.isMaster,
+  requiredSplits: prepared.requiredSplits,
+  partners: prepared.partners,
+  swappable: prepared.swappable,
   mayChange: kept ? 'nothing' : 'everything',
   floorsS: limits.map(({ floorS }) => floorS),
   rules: {
@@ -152,7 +155,7 @@ export const prepareSignal = (
       neededS > (cycles?.maxS ?? Math.max(CYCLE_S_MAX, controller.cycleS)) &&
         `its minimum splits need a cycle of ${neededS} s${neededS > CYCLE_S_MAX ? '' : '; raise --cycle'}`,
     ],
-    ['worse-in-sumo', options.isRejected && 'the timing found has more delay in SUMO'],
+    ['worse-in-sumo', options.isRejected && 'the timing found has more delay or risk in SUMO'],
   ];
   return {
     signal,

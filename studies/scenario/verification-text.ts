@@ -1,15 +1,37 @@
 /** Describes a verification in sentences, for the terminal and for the report. */
 
 import { pluralise } from '../../runtime/pluralise.ts';
+import { isSignificant } from '../comparison/statistics.ts';
 import { describeUnservedCounts } from '../comparison/unserved-counts.ts';
 import { GEH_LIMIT, MATCHING_SHARE_MIN } from './turning-flows.ts';
 import type { SimulatedTiming, Verification } from './verification.ts';
 
-/** A timing must earn its installation, so a rise counts even if it is not significant. */
-export const findsLoss = ({ delayChangePercent }: Verification): boolean =>
-  delayChangePercent.mean > 0;
+const RISKS = [
+  ['dilemmaDrivers', 'drivers in the dilemma zone'],
+  ['caughtChanges', 'changes that catch a turn'],
+] as const;
+
+/** Names the risks that rise beyond chance. */
+const listRisenRisks = ({ risks }: Verification): string[] =>
+  RISKS.flatMap(([key, name]) => {
+    const change = risks[key]?.change;
+    return change && change.mean > 0 && isSignificant(change) ? name : [];
+  });
+
+/** True if the delay or a risk rises beyond chance. */
+export const findsClearLoss = (verification: Verification): boolean =>
+  verification.verdict === 'worse' || listRisenRisks(verification).length > 0;
+
+/** A timing must earn its installation, so more delay counts even if it is not significant. */
+export const findsLoss = (verification: Verification): boolean =>
+  verification.delayChangePercent.mean > 0 || findsClearLoss(verification);
 
 const describeVerdict = (verification: Verification, isForced: boolean): string => {
+  const risen = listRisenRisks(verification).join(' and ');
+  if (risen)
+    return isForced
+      ? `SUMO finds that meeting the limits adds ${risen}`
+      : `SUMO finds more ${risen} with the timing of the search, so the existing timing is kept`;
   if (verification.verdict === 'better') return 'SUMO confirms a gain';
   if (isForced && verification.verdict === 'worse')
     return 'SUMO finds that meeting the limits adds delay';
@@ -65,6 +87,13 @@ export const describeVerification = (
     `${finding}: the delay per trip is ${compare((one) => `${one.meanDelayS.toFixed(1)} s`)} ` +
       `(${formatEstimate(verification)}; one hour, ` +
       `${pluralise(seeds.length, 'paired seed')}, ${control}).`,
+    ...RISKS.map(([key, name]) => {
+      const counts = verification.risks[key];
+      return (
+        counts !== undefined &&
+        `SUMO counts ${counts.before.mean.toFixed(0)} ${name} an hour before, and ${counts.after.mean.toFixed(0)} after.`
+      );
+    }),
     ...describeUnservedCounts(before.unservedCounts),
     withoutActuation.length > 0 &&
       (isFixedTime

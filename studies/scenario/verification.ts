@@ -4,18 +4,27 @@
  */
 
 import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { formatProgramFile } from '../../formats/sumo/programs/program-file.ts';
 import { readScenario } from '../../formats/sumo/scenario.ts';
 import { readControllers } from '../../formats/synchro/utdf/controller-reader.ts';
 import type { Tables } from '../../formats/synchro/utdf/tables.ts';
 import { runInParallel } from '../comparison/parallel-runs.ts';
-import { computeMean, type Estimate, estimateChangePercent } from '../comparison/statistics.ts';
+import {
+  type Comparison,
+  comparePaired,
+  computeMean,
+  type Estimate,
+  estimateChangePercent,
+} from '../comparison/statistics.ts';
 import { findUnservedCounts, type UnservedCount } from '../comparison/unserved-counts.ts';
 import { DRIVE_DEFAULTS } from '../drive/drive-options.ts';
 import { resolvePeriod } from '../drive/drive-setup.ts';
+import { recordPrograms } from '../drive/program-recording.ts';
 import type { EndToEnd } from '../drive/summary/output-figures.ts';
 import type { RunFigures } from '../drive/summary/run-figures.ts';
-import { inTemporaryFolder, runPlain, runWithTrips } from '../retime-sumo/plain-run.ts';
+import { buildRouteOutputArguments, readMeasuredTrips } from '../retime-sumo/measured-trips.ts';
+import { inTemporaryFolder } from '../retime-sumo/plain-run.ts';
 import { describeUndetectedLanes } from './detector-links.ts';
 import { buildPrograms } from './programs.ts';
 import { buildScenario, type CorridorScenario, writeScenario } from './scenario.ts';
@@ -56,6 +65,8 @@ export interface SimulatedTiming {
   readonly unservedCounts?: readonly UnservedCount[];
 }
 
+export type VerifiedRisk = 'dilemmaDrivers' | 'caughtChanges';
+
 export interface Verification {
   readonly seeds: readonly number[];
   readonly isFixedTime: boolean;
@@ -69,6 +80,8 @@ export interface Verification {
   readonly before: SimulatedTiming;
   readonly after: SimulatedTiming;
   readonly delayChangePercent: Estimate;
+  /** The counts of one hour. */
+  readonly risks: Readonly<Partial<Record<VerifiedRisk, Comparison | undefined>>>;
   /** `unclear` if the 95 % confidence interval of the change includes zero. */
   readonly verdict: 'better' | 'worse' | 'unclear';
 }
@@ -91,8 +104,13 @@ export const verifyInSumo = async (
     ),
   );
   const runs = await simulate(corridor, new Set([existing, retimed]), options);
-  const before = summarise(runs.filter(({ programs }) => programs === existing));
-  const after = summarise(runs.filter(({ programs }) => programs === retimed));
+  const listRuns = (programs: string) => runs.filter((run) => run.programs === programs);
+  const [before, after] = [summarise(listRuns(existing)), summarise(listRuns(retimed))];
+  const compare = (risk: VerifiedRisk) => {
+    const list = (programs: string) =>
+      listRuns(programs).map(({ results }) => results.riskCounts?.[risk]);
+    return comparePaired(list(existing), list(retimed));
+  };
   const delayChangePercent = estimateChangePercent(before.delaysBySeedS, after.delaysBySeedS);
   const { mean, margin = Number.POSITIVE_INFINITY } = delayChangePercent;
   const direction = mean < 0 ? 'better' : 'worse';
@@ -110,6 +128,7 @@ export const verifyInSumo = async (
     before,
     after,
     delayChangePercent,
+    risks: { dilemmaDrivers: compare('dilemmaDrivers'), caughtChanges: compare('caughtChanges') },
     verdict,
   };
 };
@@ -146,17 +165,16 @@ const simulate = (
     const scenario = await readScenario(files.scenario);
     const { measuredFromS } = resolvePeriod(scenario, {});
     const run = async ({ seed, programs }: { seed: number; programs: string }): Promise<Run> => {
-      const options = {
-        seed,
-        programs,
-        signal,
-        measuredFromS,
-        byIntersection: true,
-        teleportS: DRIVE_DEFAULTS.teleportAfterS,
-      };
-      if (seed !== seeds[0]) return { programs, results: await runPlain(scenario, options) };
-      const { results, trips } = await runWithTrips(scenario, options);
-      return { programs, results, flows: compareTurningFlows(corridor, trips) };
+      const routes = join(folder, `trips-${[...programFiles].indexOf(programs)}.xml`);
+      const args = seed === seeds[0] ? buildRouteOutputArguments(routes) : [];
+      const { figures: results } = await recordPrograms(
+        scenario,
+        { intersections: [], span: undefined },
+        { seed, programs, signal, measuredFromS, args, teleportS: DRIVE_DEFAULTS.teleportAfterS },
+      );
+      if (seed !== seeds[0]) return { programs, results };
+      const flows = compareTurningFlows(corridor, await readMeasuredTrips(routes));
+      return { programs, results, flows };
     };
     const items = seeds.flatMap((seed) =>
       [...programFiles].map((programs) => ({ seed, programs })),

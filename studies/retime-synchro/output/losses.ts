@@ -52,6 +52,19 @@ const listDirectionLosses = (summary: UtdfSummary): string[] =>
     .sort((a, b) => b.broken - a.broken || b.lostS - a.lostS)
     .map(({ label, changes }) => `${label}: ${changes.join('; ')}`);
 
+/** Only a requirement can force a risk up, and any rise is named. */
+const listRiskLosses = ({ dilemmaDrivers, caughtTurns }: UtdfSummary): string[] =>
+  (
+    [
+      ['Drivers in the dilemma zone', dilemmaDrivers],
+      ['Caught turns', caughtTurns],
+    ] as const
+  ).flatMap(([name, pair]) =>
+    pair && Math.round(pair.after) > Math.round(pair.before)
+      ? `${name} rise from ${pair.before.toFixed(0)} to ${pair.after.toFixed(0)} an hour`
+      : [],
+  );
+
 const listMeanLosses = (summary: UtdfSummary): string[] => [
   ...describeRise('Stops per vehicle and signal rise', summary.stops, CLEAR_CHANGE.meanStops),
   ...describeRise(
@@ -101,6 +114,7 @@ export const listLossSentences = (summary: UtdfSummary): string[] => {
   const directions = listDirectionLosses(summary);
   const others = directions.length - NAMED_MAX;
   return [
+    ...listRiskLosses(summary),
     ...describeFailingMovements(summary),
     ...directions.slice(0, NAMED_MAX),
     ...(others > 0 ? [`The warnings list such losses for ${others} more of the directions`] : []),
@@ -111,6 +125,7 @@ export const listLossSentences = (summary: UtdfSummary): string[] => {
 
 /** Lists the losses of the whole study and of its streets for the warnings. */
 export const listOverallLosses = (summary: UtdfSummary): string[] => [
+  ...listRiskLosses(summary),
   ...listMeanLosses(summary),
   ...listDirectionLosses(summary),
 ];

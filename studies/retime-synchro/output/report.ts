@@ -5,6 +5,7 @@ import { renderTimeSpaceElement } from '../../diagrams/time-space-diagram.ts';
 import { type Content, html, type Markup, row, table, trusted } from '../../report/html.ts';
 import { renderPage } from '../../report/page.ts';
 import type { Verification } from '../../scenario/verification.ts';
+import { findsClearLoss } from '../../scenario/verification-text.ts';
 import type { UtdfRetiming } from '../retime-utdf.ts';
 import { renderAnalysis, renderGrades, renderPair } from './analysis-tables.ts';
 import { listOutcomeSentences } from './finding.ts';
@@ -61,7 +62,7 @@ export const renderUtdfReport = (retiming: UtdfRetiming, options: ReportOptions)
   const sheets = summary.signals.map((signal) =>
     renderTimingSheet(signal, {
       origin,
-      objection: verification?.verdict === 'worse' ? verdict : undefined,
+      objection: verification && findsClearLoss(verification) ? verdict : undefined,
       topics: warnings.flatMap(({ topic, signals }) =>
         signals.some((id) => id === signal.id) ? topic : [],
       ),
@@ -193,11 +194,13 @@ their random variation. Signals with missing or impossible counts are not part o
 <p>${signals.some(isActuated) && html`An actuated phase has its <strong>average green</strong> over five cycles, from light to heavy traffic.`}
 <strong>Through traffic</strong> passes all signals of a street, and its
 <strong>bandwidth</strong> is that at full splits. <strong>Pedestrian delay</strong> is the mean wait
-for a walk signal, with the same weight for every crossing.</p>
+for a walk signal, with the same weight for every crossing. A driver is in the
+<strong>dilemma zone</strong> if the yellow begins 2.5 to 5.5 s before the stop line, at 40 mph or more.
+A <strong>caught turn</strong> is a permitted left turn that oncoming traffic holds in the junction into its yellow.</p>
 <p><strong>Not modelled:</strong> ${notModelled.join('; ')}.</p>
 <p>Unless a limit, a crossing or the priority of a street calls for it,
 a new timing is proposed only if it saves at least
-${GAIN_MIN_PERCENT}&nbsp;% of the delay and overloads no lane group.
+${GAIN_MIN_PERCENT}&nbsp;% of the delay, overloads no lane group and raises neither risk.
 No split is shortened below what its traffic needs, and none on an approach whose queue
 overflows. A new timing always passes the
 safety checker with the rules of the existing timing. A <strong>minimum

@@ -1,11 +1,7 @@
 /** What a driver meets who travels along a whole street, and what its progression costs in delay. */
 
-import { hasUsableCounts } from '../../../machines/signals/timing-search/model/network.ts';
-import {
-  assessSignal,
-  averageDelayS,
-} from '../../../machines/signals/timing-search/model/performance.ts';
 import type { Traffic } from '../../../machines/signals/timing-search/model/platoons.ts';
+import { predictTotals } from '../../../machines/signals/timing-search/model/prediction.ts';
 import {
   assessThroughTraffic,
   averageThroughFlowVph,
@@ -57,15 +53,8 @@ const findMainArterial = ({ arterials, progression }: UtdfRetiming): Arterial | 
   return (named.length > 0 ? named : arterials).toSorted((a, b) => weigh(b) - weigh(a))[0];
 };
 
-export const summariseProgression = ({
-  arterials,
-  signals,
-  traffic,
-  progression,
-}: UtdfRetiming) => {
-  const counted = signals.filter((one) => hasUsableCounts(one.signal));
-  const computeDelayS = (some: Traffic) =>
-    averageDelayS(counted.flatMap(({ signal }) => assessSignal(signal, some)));
+export const summariseProgression = ({ arterials, traffic, progression }: UtdfRetiming) => {
+  const computeDelayS = (some: Traffic) => predictTotals(some).delayS;
   const leastDelayS = computeDelayS(progression.leastDelay);
   return {
     goal: progression.goal,

@@ -17,11 +17,13 @@ export const formatBandwidth = (bandwidthS: number | undefined): string =>
 
 /** Returns a name and a value for each figure of the whole study. */
 export const tabulateTotals = (summary: UtdfSummary): string[][] => {
-  const { delayS, stops, pedestrianDelayS } = summary;
+  const { delayS, stops, dilemmaDrivers, caughtTurns, pedestrianDelayS } = summary;
   const walking = markPedestrianDelay(summary, 'Pedestrian delay per crossing (s)');
   return [
     delayS && ['Delay per vehicle and signal (s)', formatNumbers(delayS, 1)],
     stops && ['Stops per vehicle and signal', formatNumbers(stops, 2)],
+    dilemmaDrivers && ['Drivers in the dilemma zone per hour', formatNumbers(dilemmaDrivers, 0)],
+    caughtTurns && ['Caught turns per hour', formatNumbers(caughtTurns, 0)],
     pedestrianDelayS && [walking, formatNumbers(pedestrianDelayS, 1)],
   ].filter((row) => row !== undefined);
 };

@@ -6,11 +6,9 @@ import {
   isShortLink,
   measureLinkRoomM,
 } from '../../../machines/signals/timing-search/model/link-storage.ts';
-import { hasUsableCounts } from '../../../machines/signals/timing-search/model/network.ts';
-import {
-  averageDelayS,
-  averageStops,
-} from '../../../machines/signals/timing-search/model/performance.ts';
+import { averageDelayS } from '../../../machines/signals/timing-search/model/performance.ts';
+import { predictTotals } from '../../../machines/signals/timing-search/model/prediction.ts';
+import type { Prediction } from '../../../machines/signals/timing-search/model/search-input.ts';
 import { listUnmetLimits } from '../../../machines/signals/timing-search/search/requirements.ts';
 import { FOOT_M } from '../../../protocol/district/length.ts';
 import { computeMean } from '../../comparison/statistics.ts';
@@ -66,9 +64,10 @@ export const isActuated = ({ control }: SignalSummary): boolean =>
 
 export const summariseUtdfRetiming = (retiming: UtdfRetiming) => {
   const { input, signals, lostCoordination, warnings } = retiming;
-  const counted = signals.filter((one) => hasUsableCounts(one.signal));
-  const before = averageDelayS(counted.flatMap(({ performance }) => performance.before));
-  const after = averageDelayS(counted.flatMap(({ performance }) => performance.after));
+  const totals = mapSides(retiming.traffic, predictTotals);
+  const { before, after } = mapSides(totals, ({ delayS }) => delayS);
+  const pick = (key: keyof Prediction) =>
+    before > 0 ? mapSides(totals, (one) => one[key]) : undefined;
   const gainPercent = before > 0 ? 100 * (1 - after / before) : 0;
   const summaries = signals.map((one) => summariseSignal(one, retiming));
   const isForced = summaries.some(({ forcedBy }) => forcedBy.length > 0);
@@ -91,13 +90,10 @@ export const summariseUtdfRetiming = (retiming: UtdfRetiming) => {
         ? { least: REALISED_SHARES.least * gainPercent, most: REALISED_SHARES.most * gainPercent }
         : undefined,
     /** The mean number of stops per vehicle and signal. */
-    stops:
-      before > 0
-        ? {
-            before: averageStops(counted.flatMap(({ performance }) => performance.before)),
-            after: averageStops(counted.flatMap(({ performance }) => performance.after)),
-          }
-        : undefined,
+    stops: pick('stops'),
+    /** The expected risks in an hour, at all signals together. */
+    dilemmaDrivers: pick('dilemmaDrivers'),
+    caughtTurns: pick('caughtTurns'),
     pedestrianDelayS: averagePedestrianDelayS(signals),
     streets: summariseStreets(retiming),
     progression: summariseProgression(retiming),

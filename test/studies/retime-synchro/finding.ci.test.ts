@@ -33,7 +33,8 @@ test.each([
 test('a movement that falls to level of service F is named', () => {
   const result = retimeWith(street(1, 'Control Type,1,0'), { cycles: { minS: 70, maxS: 70 } });
   const failing = result.signals[0]?.laneGroups.find(({ after }) => after.levelOfService === 'F');
-  expect(listOutcomeSentences(result)[1]).toContain(
+  expect(listOutcomeSentences(result)[1]).toMatch(/^Caught turns rise from \d+ to \d+ an hour/);
+  expect(listOutcomeSentences(result)[2]).toContain(
     `The level of service falls to F for ${failing?.name} at signal 1`,
   );
 });

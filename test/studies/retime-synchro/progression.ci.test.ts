@@ -63,17 +63,6 @@ describe('the rule', () => {
     expect(listPartLosses()).toEqual([]);
   });
 
-  test('a link to a stop line near capacity keeps nine tenths of its band', () => {
-    const text = generateRandomStreet(4).replace(/^(PHF,\d).*/gm, '$1,1,1,1,1,1,1,1,0.63,1,1,1,1');
-    const result = retime(text, { minS: 110 });
-    const through = result.signals[1]?.laneGroups.find(({ column }) => column === 'EBT');
-    const [eastbound] = directionsOf(result);
-    expect(through?.before.volumeToCapacity).toBeGreaterThan(0.9);
-    expect(result.outcome).toBe('improved');
-    expect(eastbound?.before.bandwidthS).toBeGreaterThan(50);
-    expect(eastbound?.after.bandwidthS).toBeGreaterThan(0.9 * (eastbound?.before.bandwidthS ?? 0));
-  });
-
   test('the bandwidth of the result is that of the diagram', () => {
     const widthsS = buildStreetDiagrams(favoured.retiming)[0]?.after.ways.map(({ bands }) =>
       Math.max(0, ...bands.map(({ fromMs, toMs }) => (toMs - fromMs) / 1000)),

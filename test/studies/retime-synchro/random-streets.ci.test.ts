@@ -1,8 +1,8 @@
 /** Without `--cycle`, the search is about as good as with any single cycle that keeps the rules. */
 import { expect, test } from 'vitest';
-import { timingOf } from '../../../machines/signals/timing-search/model/platoons.ts';
 import { computeReservesS } from '../../../machines/signals/timing-search/search/split-reserves.ts';
 import { createRandom } from '../../../simulation/district/random.ts';
+import { describeOutcome } from '../../../studies/retime-synchro/output/finding.ts';
 import { generateRandomStreet, SEARCH_SEEDS } from '../../../tools/synchro/random-street.ts';
 import { sized } from '../../size.ts';
 import { listLosses } from './progression-losses.ts';
@@ -14,10 +14,11 @@ const CYCLES_S = Array.from({ length: 15 }, (_, k) => 60 + 5 * k);
 const keepsReserves = ({ retiming }: ReturnType<typeof retime>): boolean =>
   retiming.signals.every((signal) => {
     const { cycleS, phases } = signal.timing.after;
-    const reservesS = computeReservesS(
-      { signal: signal.signal, existing: timingOf(signal.signal, retiming.traffic.before) },
-      { cycleS, isForced: false, overflowing: new Set() },
-    );
+    const reservesS = computeReservesS(signal.signal, {
+      cycleS,
+      isForced: false,
+      overflowing: new Set(),
+    });
     return phases.every(({ splitS }, k) => splitS >= (reservesS[k] ?? 0));
   });
 
@@ -33,6 +34,7 @@ test.each(SEARCH_SEEDS.slice(0, sized(1, Infinity)))(
       .map((minS) => retime(text, { minS }))
       .filter((one) => listLosses(one).length === 0 && one.lostCoordination.length === 0)
       .filter(keepsReserves)
+      .filter((one) => !describeOutcome(one).match(/(dilemma zone|turns) rise/))
       .flatMap(({ delayS }) => delayS?.after ?? []);
     const bestS = Math.min(before, ...allowedS);
     console.log(

@@ -6,7 +6,14 @@ import { groupWarnings } from '../../../studies/retime-synchro/output/warnings.t
 import type { Verification } from '../../../studies/scenario/verification.ts';
 import { auditRetiming } from '../../../tools/synchro/retiming-audit.ts';
 import { corridor } from '../scenario/corridor-fixture.ts';
-import { lock, retime, retimeWith, street, withPushButtons } from './street-fixture.ts';
+import {
+  lock,
+  protectTurns,
+  retime,
+  retimeWith,
+  street,
+  withPushButtons,
+} from './street-fixture.ts';
 
 type Result = ReturnType<typeof retime>;
 const cyclesOf = ({ signals }: Result) => signals.map(({ cycleS }) => cycleS.after);
@@ -81,7 +88,8 @@ describe('coordination', () => {
     ['not chosen', street(2), ['1']],
   ])(
     'a neighbour that is %s holds the cycle, unless the user allows otherwise',
-    (_, text, signals) => {
+    (_, permitted, signals) => {
+      const text = protectTurns(permitted);
       expect(cyclesOf(retimeWith(text, { cycles, signals }))[0]).toBe(120);
       expect(
         cyclesOf(
@@ -183,6 +191,7 @@ describe('the finding', () => {
         before: timing,
         after: timing,
         delayChangePercent: { n: 5, mean, margin },
+        risks: {},
         verdict,
       };
       expect(describeOutcome(summary, verification).startsWith('SUMO disagrees')).toBe(disagrees);

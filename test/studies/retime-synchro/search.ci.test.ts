@@ -1,7 +1,7 @@
 /** The search finds what the rule on progression allows, and gives spare time to the main street. */
 import { expect, test } from 'vitest';
 import { listLosses } from './progression-losses.ts';
-import { readStreet, retime, retimeWith, street } from './street-fixture.ts';
+import { protectTurns, readStreet, retime, retimeWith, street } from './street-fixture.ts';
 
 test('if the cycles with the least delay break the rule, the best of the others is found', () => {
   const text = readStreet('light-traffic');
@@ -15,15 +15,17 @@ test('if the cycles with the least delay break the rule, the best of the others 
 });
 
 test('signals that share a band across a signal that was not chosen change their cycle together', () => {
-  const text = street(
-    3,
-    'Control Type,2,2',
-    'Offset,3,50',
-    'Start,3,30,50,100,115,30,50,100,115',
-    'End,3,50,100,115,30,50,100,115,30',
+  const text = protectTurns(
+    street(
+      3,
+      'Control Type,2,2',
+      'Offset,3,50',
+      'Start,3,30,50,100,115,30,50,100,115',
+      'End,3,50,100,115,30,50,100,115,30',
+    ),
   );
   const signals = ['1', '3'];
-  const allowed = retime(text, { signals, minS: 95 });
+  const allowed = retime(text, { signals, minS: 100 });
   expect(listLosses(allowed)).toEqual([]);
   const result = retimeWith(text, { signals });
   expect(listLosses(result)).toEqual([]);

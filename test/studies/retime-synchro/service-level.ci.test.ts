@@ -1,4 +1,4 @@
-/** No lane group falls to level of service F if a timing without that keeps most of the gain. */
+/** No lane group falls to level of service F for a small gain. */
 import { expect, test } from 'vitest';
 import { readStreet, retime } from './street-fixture.ts';
 
@@ -24,18 +24,9 @@ test.each([
   expect(after).toBeLessThan(before - 0.75 * (before - 32.5));
 });
 
-test('of two failing lane groups, one stays at F if helping both costs too much', () => {
-  const text = withVolumes(PRETIMED, '81,512,103,125,247,77,95,835,36,54,1385,96');
-  const result = retime(text, { minS: 150 });
-  expect(listFailing(result)).toHaveLength(1);
-  // The delay falls from 45.5 s to 44.8 s with both at F, and rises to 45.6 s with neither.
-  expect(result.delayS?.after).toBeLessThan(45);
-});
-
-test('a signal keeps its timing if only a fall to F would lift the gain to 5 %', () => {
-  const text = withVolumes(PRETIMED, '76,371,82,122,265,86,88,761,36,69,1042,87');
-  expect(retime(text, { minS: 140 }).signals[0]?.kept).toEqual({
-    code: 'no-clear-gain',
-    message: expect.stringContaining('would fall to F'),
-  });
+test.each([
+  ['81,512,103,125,247,77,95,835,36,54,1385,96', 150],
+  ['76,371,82,122,265,86,88,761,36,69,1042,87', 140],
+])('with the volumes %s, no lane group falls to F for a small gain', (volumes, minS) => {
+  expect(listFailing(retime(withVolumes(PRETIMED, volumes), { minS }))).toEqual([]);
 });

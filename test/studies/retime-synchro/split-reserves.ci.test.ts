@@ -2,52 +2,22 @@
 
 import { existsSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { serveTiming } from '../../../machines/signals/timing-search/model/capacity-profiles.ts';
 import { computeReservesS } from '../../../machines/signals/timing-search/search/split-reserves.ts';
 import { assert } from '../../../protocol/assert.ts';
 import { externalData } from '../../external-data.ts';
-import { editCorridor } from '../scenario/corridor-fixture.ts';
 import { retimeWith, street } from './street-fixture.ts';
-
-const retimeArrowS = (controlType: number) => {
-  const text = editCorridor(
-    `Control Type,3,${controlType}`,
-    'Storage,3,900,,,900,,,900,,,900,,',
-    'Recall,3,0,3,0,0,0,3,0,0',
-    'PermPhase1,3,8,,,4',
-    'Volume,3,150,40,0,20,40,0,40,1000,0,40,1000,0',
-  );
-  const { signals } = retimeWith(text, { signals: ['3'], cycles: { minS: 110, maxS: 110 } });
-  return signals[0]?.phases.find(({ number }) => number === 3)?.splitS.after;
-};
 
 const measureReserveS = (text: string, { signal = '1', phase = 3, cycleS = 120 } = {}) => {
   const [study] = retimeWith(text, { signals: [signal], analyseOnly: true }).retiming.signals;
   assert(study !== undefined, 'the signal is analysed');
   const { signal: own } = study;
-  const reservesS = computeReservesS(
-    { signal: own, existing: serveTiming(own, own.timing) },
-    { cycleS, overflowing: new Set(), isForced: false },
-  );
+  const reservesS = computeReservesS(own, { cycleS, overflowing: new Set(), isForced: false });
   return reservesS[own.timing.phases.findIndex(({ number }) => number === phase)];
 };
 
-test('only a pretimed arrow shrinks below what its turn needs', () => {
-  const neededS = (110 * (150 / 0.92)) / 1770 + 5;
-  expect(retimeArrowS(0)).toBeLessThan(neededS);
-  expect(retimeArrowS(3)).toBeGreaterThanOrEqual(neededS);
-});
-
-test('beside heavy oncoming traffic, a pretimed arrow relies on only half of the gaps', () => {
-  const measure = (oncomingVph: number) =>
-    measureReserveS(
-      editCorridor('PermPhase1,3,8,,,4', `Volume,3,200,40,0,20,${oncomingVph},0,40,500,0,40,500,0`),
-      { signal: '3', cycleS: 110 },
-    );
-  const aloneS = (110 * (200 / 0.92)) / 1770 + 5;
-  expect(measure(450)).toBeGreaterThan(0.75 * aloneS);
-  expect(measure(450)).toBeLessThan(aloneS);
-  expect(measure(40)).toBeLessThan(0.5 * aloneS);
+test('the arrow of a permitted left turn serves all of it, without the gaps', () => {
+  // 109 veh/h need 7.4 s of 120 s at 1,770 veh/h, and the change takes 4 s.
+  expect(measureReserveS(street(1, 'Volume,1,100,140,50,70,140,60,80,900,40,60,600,60'))).toBe(12);
 });
 
 test('the overlap arrow of a right turn serves all of it, without the gaps on red', () => {

@@ -25,6 +25,9 @@ export const readStreet = (
 
 export const lock = (text: string): string => text.replace(/^(Lock Timings,\d+),0/gm, '$1,1');
 
+/** Without permitted left turns, a slow street has no risk that limits its cycle. */
+export const protectTurns = (text: string): string => text.replace(/^PermPhase1,.*\n/gm, '');
+
 export const withPushButtons = (text: string): string =>
   text.replace(/^BRP,(\d+)/gm, 'PedCalls,$1,,0,,0,,0,,0\n$&');
 

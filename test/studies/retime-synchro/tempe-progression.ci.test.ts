@@ -24,10 +24,9 @@ describe.skipIf(!existsSync(TEMPE))('Baseline Road, which is near capacity', () 
       ({ name }) => name === 'westbound',
     )?.before.bandwidthS ?? 0;
 
-  test('the link to the busiest stop line keeps its band, which --least-delay gives up', () => {
+  test('the link to the busiest stop line keeps its band', () => {
     const neededS = 0.9 * measureLinkBandS(readFileSync(TEMPE, 'utf8'));
     expect(measureLinkBandS(retimeBaseline().text)).toBeGreaterThanOrEqual(neededS);
-    expect(measureLinkBandS(retimeBaseline('least-delay').text)).toBeLessThan(neededS);
   });
 
   test('an overload that other splits can remove does not end the coordination with neighbours', () => {

@@ -11,7 +11,7 @@ import { groupsOf, phaseNumbersOf, type Signal, sumFlows } from './network.ts';
 import { type LaneDemand, listPhaseDemands, type PhaseDemand, SNEAKERS } from './phase-demand.ts';
 import { changeOf, isContinued, selectPhases } from './phases.ts';
 import { computeGreenShare, type Discharge, dischargeQueue } from './queue-discharge.ts';
-import type { LaneGroup, Timing } from './search-input.ts';
+import { type LaneGroup, type Timing } from './search-input.ts';
 import { computeFlowOnRed } from './turns-on-red.ts';
 
 /** What a timing offers to a lane group. It does not depend on the offset. */
@@ -276,10 +276,7 @@ const serveGroup = (conflicts: Conflicts, timing: Timing, greenOf: GreenLookup):
 };
 
 /** Returns the share of its unopposed flow that a turn reaches across a random flow. */
-export const computeGapFactor = (
-  flowVph: number,
-  { criticalS, followUpS }: typeof LEFT_TURN_GAPS,
-) => {
+const computeGapFactor = (flowVph: number, { criticalS, followUpS }: typeof LEFT_TURN_GAPS) => {
   const perSecond = flowVph / 3600;
   return (
     (perSecond * followUpS * Math.exp(-perSecond * criticalS)) /

@@ -1,7 +1,8 @@
 /** Connects the signals of the input by the streets that carry their platoons. */
 
+import { DILEMMA_ZONE } from '../../../../protocol/district/signal-rules.ts';
 import { memoise } from '../../../../protocol/memoise.ts';
-import type { ApproachInput, LaneGroup, RouteInput, SignalDescription } from './search-input.ts';
+import { type ApproachInput, type LaneGroup, type RouteInput, type SignalDescription } from './search-input.ts';
 
 export interface Signal extends SignalDescription {
   readonly approaches: readonly Approach[];
@@ -104,13 +105,14 @@ const setFeeder = (approach: Approach, signals: ReadonlyMap<string, Signal>): vo
 
 /**
  * A signal without counts still stops its neighbours' platoons. They are assumed to go straight on,
- * so that the search keeps them in step with it. These flows are never reported.
+ * so that the search keeps them in step with it. These flows count only towards the risks.
  */
 const assumeThroughTraffic = (approach: Approach): void => {
   const { signal, feeder, groups } = approach;
   if (signal.hasCounts || !feeder || sumFlows(groups) > 0) return;
   const flowVph = sumFlows(feeder.sources);
+  const fastVph = feeder.lengthM / feeder.travelS >= DILEMMA_ZONE.fromMps ? flowVph : 0;
   approach.groups = groups.map((group) =>
-    group.turn === 'through' ? { ...group, flowVph } : group,
+    group.turn === 'through' ? { ...group, flowVph, fastVph } : group,
   );
 };

@@ -12,7 +12,7 @@ import { findCommonCycleS } from '../../coordination/own-cycle.ts';
 import { type ServedTiming, serveTiming } from './capacity-profiles.ts';
 import { type Approach, type Feeder, runsFree, type Signal, sumFlows } from './network.ts';
 import { type Discharge, dischargeQueue } from './queue-discharge.ts';
-import type { LaneGroup, Timing } from './search-input.ts';
+import { type LaneGroup, type Timing } from './search-input.ts';
 
 export type Timings = ReadonlyMap<Signal, ServedTiming>;
 
@@ -128,7 +128,7 @@ export const computeArrivals = (
 /** The departures of each source of a feeder. */
 type SourceProfiles = readonly (Float64Array | undefined)[];
 
-const measureLongest = (profiles: SourceProfiles): number =>
+export const measureLongest = (profiles: SourceProfiles): number =>
   profiles.reduce((longest, one) => Math.max(longest, one?.length ?? 0), 0);
 
 /** Returns the flow that leaves for `groups` in each second, relative to its mean. */
@@ -149,7 +149,7 @@ const mergeDepartures = (
   return leaving;
 };
 
-const addProfile = (sum: Float64Array, profile: Float64Array, weight: number): void => {
+export const addProfile = (sum: Float64Array, profile: Float64Array, weight: number): void => {
   for (let k = 0; k < sum.length; k += 1) sum[k] = (sum[k] ?? 0) + weight * (profile[k] ?? 0);
 };
 

@@ -2,21 +2,26 @@
  * Predicts the two risks that a timing changes, from the arrivals in each second.
  *
  * A driver is in the dilemma zone if the amber begins a few seconds before the arrival. A permitted
- * left turn is caught if it has found no gap when its green ends. Its queue is stepped as that of a
- * turn on red is (`turns-on-red.ts`), against the oncoming platoons.
+ * left turn is caught if it has found no gap when its green ends, and an oncoming vehicle arrives
+ * during the amber. Its queue is stepped as that of a turn on red is (`turns-on-red.ts`), against the
+ * oncoming platoons. Neither prediction has a fitted constant.
  */
 
+import { remainderOf, sumOf } from '../../../../protocol/arithmetic.ts';
 import { DILEMMA_ZONE } from '../../../../protocol/district/signal-rules.ts';
-import { computeGapFactor, LEFT_TURN_GAPS } from './capacity-profiles.ts';
+import { createRecentCache, memoise } from '../../../../protocol/memoise.ts';
+import { createProfile, repeatProfile } from '../../coordination/flow-profile.ts';
+import { LEFT_TURN_GAPS } from './capacity-profiles.ts';
 import { type Approach, findLanes, type Lanes, phaseNumbersOf } from './network.ts';
 import { changeOf, isContinued, selectPhases } from './phases.ts';
-import { computeArrivals, type Traffic, timingOf } from './platoons.ts';
+import { addProfile, computeArrivals, measureLongest, type Traffic, timingOf } from './platoons.ts';
 import type { LaneGroup, Risks, Timing } from './search-input.ts';
 
 /** Returns the risks of the lane groups of some approaches. */
 export const countRisks = (approaches: readonly Approach[], traffic: Traffic): Risks => {
   let [dilemmaDrivers, caughtTurns] = [0, 0];
   for (const approach of approaches) {
+    if (approach.signal.hasImpossibleCounts) continue;
     for (const group of approach.groups) {
       if (group.fastVph > 0) dilemmaDrivers += countDilemmaDrivers({ approach, group }, traffic);
       if (group.leftTurn) caughtTurns += countCaughtTurns({ approach, group }, traffic);
@@ -25,68 +30,120 @@ export const countRisks = (approaches: readonly Approach[], traffic: Traffic): R
   return { dilemmaDrivers, caughtTurns };
 };
 
-/** Returns the local times at which the ambers of a lane group begin in the average cycle. */
-const listAmbersS = (
-  numbers: readonly number[],
+/** A step of a search leaves most lane groups unchanged. */
+const cacheDrivers = createRecentCache<LaneGroup, number>(4);
+const cacheTurns = createRecentCache<LaneGroup, number>(4);
+
+/** Lists the ambers with which `numbers` end a green, in the first `lengthS` of the average cycles. */
+const listAmbers = (
   group: LaneGroup,
+  numbers: readonly number[],
   { phases, cycleS }: Timing,
-): number[] => {
+  lengthS: number,
+) => {
   const own = selectPhases(phases, phaseNumbersOf(group));
   return selectPhases(own, numbers)
     .filter((phase) => !isContinued(phase, own, cycleS))
-    .map((phase) => phase.startS + phase.splitS - changeOf(phase));
+    .flatMap((phase) =>
+      Array.from({ length: Math.round(lengthS / cycleS) }, (_, k) => {
+        const fromS = k * cycleS + phase.startS + phase.splitS - changeOf(phase);
+        return { fromS, untilS: fromS + phase.amberS };
+      }),
+    );
 };
 
-const countDilemmaDrivers = ({ approach, group }: Lanes, traffic: Traffic): number => {
-  const { running } = timingOf(approach.signal, traffic);
-  const arrivals = computeArrivals(approach, traffic);
-  const length = arrivals?.length ?? Math.round(running.cycleS);
-  let caughtS = 0;
-  for (const amberS of listAmbersS(phaseNumbersOf(group), group, running)) {
-    for (let atS = amberS; atS < amberS + length - 1; atS += running.cycleS) {
-      const [fromS, untilS] = [atS + DILEMMA_ZONE.fromS, atS + DILEMMA_ZONE.untilS];
-      for (let k = Math.floor(fromS); k < untilS; k += 1)
-        caughtS += (Math.min(untilS, k + 1) - Math.max(fromS, k)) * (arrivals?.[k % length] ?? 1);
-    }
-  }
-  return (group.fastVph * caughtS) / length;
+/** Returns the arrivals between two times, in seconds of the mean flow. */
+const sumArrivalsS = (
+  arrivals: Float64Array | undefined,
+  fromS: number,
+  untilS: number,
+): number => {
+  let sumS = 0;
+  for (let k = Math.floor(fromS); k < untilS; k += 1)
+    sumS += (Math.min(untilS, k + 1) - Math.max(fromS, k)) * (arrivals?.[k % arrivals.length] ?? 1);
+  return sumS;
 };
 
-const countCaughtTurns = ({ approach, group }: Lanes, traffic: Traffic): number => {
-  const { running, services } = timingOf(approach.signal, traffic);
-  const [service, { leftTurn }] = [services.get(group), group];
-  if (!service || !leftTurn) return 0;
-  const oncoming = leftTurn.opposing.flatMap((id) => {
-    const foe = findLanes(approach.signal, id);
-    const discharge = foe && traffic.discharges.get(foe.approach)?.get(foe.group);
-    return discharge ? { flowVph: foe.group.flowVph, departures: discharge.departures } : [];
+/** A discharge keeps its identity until its arrivals or its greens change. */
+const findDischarge = ({ approach, group }: Lanes, { discharges }: Traffic) =>
+  discharges.get(approach)?.get(group);
+
+const countDilemmaDrivers = (lanes: Lanes, traffic: Traffic): number => {
+  const { approach, group } = lanes;
+  return cacheDrivers(group, [findDischarge(lanes, traffic)], () => {
+    const { running } = timingOf(approach.signal, traffic);
+    const arrivals = computeArrivals(approach, traffic);
+    const lengthS = arrivals?.length ?? running.cycleS;
+    const inZoneS = listAmbers(group, phaseNumbersOf(group), running, lengthS).map(({ fromS }) =>
+      sumArrivalsS(arrivals, fromS + DILEMMA_ZONE.fromS, fromS + DILEMMA_ZONE.untilS),
+    );
+    return (group.fastVph * sumOf(inZoneS)) / lengthS;
   });
-  const permitted = phaseNumbersOf(group).filter((one) => !leftTurn.protectedBy.includes(one));
-  const { green } = service;
-  const arrivals = computeArrivals(approach, traffic);
-  const length = Math.max(
-    arrivals?.length ?? green.length,
-    ...oncoming.map((one) => one.departures.length),
-  );
-  const turnsPerS = (leftTurn.share * group.flowVph) / 3600;
-  let caught = 0;
-  for (const amberS of oncoming.length > 0 ? listAmbersS(permitted, group, running) : []) {
-    for (let end = Math.round(amberS); end < Math.round(amberS) + length; end += green.length) {
-      // The previous amber has cleared the junction.
-      let queue = 0;
-      for (let k = end + length - green.length; k < end + length; k += 1) {
-        let oncomingVph = 0;
-        for (const { flowVph, departures } of oncoming)
-          oncomingVph += flowVph * (departures[k % departures.length] ?? 0);
-        const open = k < end + length - green.length + 5 ? 0 : (green[k % green.length] ?? 0);
-        const gapsPerS =
-          (open * (oncomingVph > 0 ? computeGapFactor(oncomingVph, LEFT_TURN_GAPS) : 1)) /
-          LEFT_TURN_GAPS.followUpS;
-        queue +=
-          turnsPerS * (arrivals?.[k % arrivals.length] ?? 1) - (gapsPerS * queue) / (1 + queue);
-      }
-      caught += queue / (1 + queue);
-    }
+};
+
+const countCaughtTurns = (lanes: Lanes, traffic: Traffic): number => {
+  const { approach, group } = lanes;
+  const foes = findOncoming(approach).get(group) ?? [];
+  const discharges = foes.map((foe) => findDischarge(foe, traffic));
+  return cacheTurns(group, [findDischarge(lanes, traffic), ...discharges], () => {
+    const { running, services } = timingOf(approach.signal, traffic);
+    const [green, { leftTurn }] = [services.get(group)?.green, group];
+    if (!green || !leftTurn || foes.length === 0) return 0;
+    const arrivals = computeArrivals(approach, traffic);
+    const departures = discharges.map((one) => one?.departures);
+    const length = measureLongest([green, arrivals, ...departures]);
+    const oncoming = createProfile(length);
+    for (const [k, profile] of departures.entries())
+      if (profile)
+        addProfile(oncoming, repeatProfile(profile, length), (foes[k]?.group.flowVph ?? 0) / 3600);
+    const turn = { green, arrivals, oncoming, turnsPerS: (leftTurn.share * group.flowVph) / 3600 };
+    const permitted = phaseNumbersOf(group).filter((one) => !leftTurn.protectedBy.includes(one));
+    const shares = listAmbers(group, permitted, running, length).map(({ fromS, untilS }) => {
+      const inAmber = foes.map(
+        (foe) =>
+          (foe.group.flowVph *
+            sumArrivalsS(computeArrivals(foe.approach, traffic), fromS, untilS)) /
+          3600,
+      );
+      return computeWaitingShare(turn, fromS, untilS) * (1 - Math.exp(-sumOf(inAmber)));
+    });
+    return (3600 * sumOf(shares)) / length;
+  });
+};
+
+/** Returns, for each lane group of an approach, the lanes to which its left turns yield. */
+const findOncoming = memoise(({ signal, groups }: Approach) => {
+  const list = (ids: readonly string[] = []) =>
+    ids.flatMap((id) => findLanes(signal, id) ?? []).filter(({ group }) => group.flowVph > 0);
+  return new Map(groups.map((group) => [group, list(group.leftTurn?.opposing)]));
+});
+
+interface Turn {
+  readonly turnsPerS: number;
+  readonly arrivals: Float64Array | undefined;
+  readonly green: Float64Array;
+  /** The oncoming vehicles that pass in each second. */
+  readonly oncoming: Float64Array;
+}
+
+/**
+ * Returns the probability that a turn waits when an amber begins. The same amber of the previous
+ * cycle has cleared the junction. The capacity of the gaps is Siegloch's.
+ */
+const computeWaitingShare = (
+  { turnsPerS, arrivals, green, oncoming }: Turn,
+  fromS: number,
+  untilS: number,
+): number => {
+  const { criticalS, followUpS } = LEFT_TURN_GAPS;
+  const startS = oncoming.length - green.length;
+  let queue = 0;
+  for (let k = Math.round(startS + untilS); k <= Math.round(oncoming.length + fromS); k += 1) {
+    const open = green[remainderOf(k, green.length)] ?? 0;
+    const flow = oncoming[remainderOf(k, oncoming.length)] ?? 0;
+    const gaps = open && (open * Math.exp(-flow * (criticalS - followUpS / 2))) / followUpS;
+    const arriving = arrivals?.[remainderOf(k, arrivals.length)] ?? 1;
+    queue += turnsPerS * arriving - (gaps * queue) / (1 + queue);
   }
-  return (3600 * caught) / length;
+  return queue / (1 + queue);
 };

@@ -5,7 +5,7 @@
  * A signal is a ring-and-barrier controller (NEMA TS 2). One with stages has a single ring, in which
  * each stage is a phase, and a lane group lists every stage in which it has green.
  */
-import type { ReportActivity } from '../../../../protocol/activity.ts';
+import { type ReportActivity } from '../../../../protocol/activity.ts';
 
 /** A phase in a ring. Its split is its green, followed by its amber and its red clearance. */
 export interface Phase {
@@ -119,7 +119,7 @@ export interface SignalDescription {
   /** The coordinated phases, which end on time and get the time that the others leave. */
   readonly referencePhases: readonly number[];
   readonly approaches: readonly ApproachInput[];
-  /** False if flows are missing. Platoons then go straight on, and its figures do not count. */
+  /** False if flows are missing. Platoons then go straight on, and its delay does not count. */
   readonly hasCounts: boolean;
   /** True if the main street of a free signal has no detectors. */
   readonly isSemiActuated?: boolean;
@@ -178,11 +178,11 @@ export interface SearchInput {
 export interface Risks {
   /** The drivers who are in the dilemma zone when their amber begins. */
   readonly dilemmaDrivers: number;
-  /** The permitted left turns that still wait in the junction when their amber begins. */
+  /** The permitted left turns that still wait at their amber, for an oncoming vehicle. */
   readonly caughtTurns: number;
 }
 
-/** The figures of the signals with counts. A vehicle counts once at each signal. */
+/** The risks include platoons at signals without counts, and the other figures do not. */
 export interface Prediction extends Risks {
   readonly flowVph: number;
   /** The means of one vehicle at one signal. */

@@ -12,7 +12,7 @@ import { type Traffic, timingOf } from './platoons.ts';
 import type { Timing } from './search-input.ts';
 import { followThroughTrip, type ThroughTrip } from './through-trip.ts';
 
-export interface Band {
+interface Band {
   /** The widest green band at full splits. Undefined if a signal has no fixed cycle. */
   readonly bandwidthS: number | undefined;
   /** The bandwidth or, without a band, minus the time by which the greens miss each other. */
@@ -43,7 +43,7 @@ export const assessThroughTraffic = (
   return { delayS, stops: stopCount, travelTimeS, bandwidthS, overlapS, cycleS };
 };
 
-export const measureBand = (stops: readonly ThroughStop[], traffic: Traffic): Band => {
+const measureBand = (stops: readonly ThroughStop[], traffic: Traffic): Band => {
   const isTimed = stops.every(({ signal, phases }) => !runsFree(signal) && phases.length > 0);
   const overlapS = isTimed ? measureOverlapS(stops, traffic) : 0;
   const widthS = overlapS >= BAND_S_MIN ? overlapS : 0;

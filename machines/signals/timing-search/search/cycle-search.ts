@@ -8,17 +8,11 @@
 import { sumOf } from '../../../../protocol/arithmetic.ts';
 import { withOffset } from '../model/capacity-profiles.ts';
 import { hasCloseNeighbour } from '../model/link-storage.ts';
-import type { Timings } from '../model/platoons.ts';
-import type { CycleRange } from '../model/search-input.ts';
+import { type Timings } from '../model/platoons.ts';
+import { type CycleRange } from '../model/search-input.ts';
 import { HillClimb, type Settled, type SignalSystem } from './hill-climb.ts';
 import { listFavoured } from './progression.ts';
-import {
-  compareViolations,
-  countViolations,
-  fitsCycle,
-  isInRange,
-  type Violations,
-} from './requirements.ts';
+import { compareViolations, countViolations, fitsCycle, isInRange, type Violations } from './requirements.ts';
 import { findBandOffsetS } from './signal-tree.ts';
 
 export const CYCLE_S_MAX = 240;
@@ -28,19 +22,19 @@ const CYCLE_STEP_S = 5;
 const REFINED = { startsMin: 4, signalsInAll: 30 };
 /** Refining rarely saves more than this factor, so a start that is worse by more is dropped. */
 const HOPELESS_FACTOR = 1.15;
-const COARSE_SHIFTS_S = [31, 12, 4];
+/** The steps of the splits, and the shifts of the offsets. */
 const REFINEMENTS = [
-  { stepS: 3, shiftsS: [43, 19, 7, 2] },
+  { stepS: 3, shiftsS: [7, 4, 2] },
   { stepS: 1, shiftsS: [3, 1] },
 ];
 /** A half cycle cuts every other platoon, so it must save this share with even arrivals. */
 const HALF_CYCLE_SAVING_MIN = 0.1;
 /** Results within this share of the best one count as equally good. */
-export const TIE_SHARE = 0.02;
+const TIE_SHARE = 0.02;
 
 /**
- * The strictness of the rule on progression in successive climbs. A new start is climbed leniently at
- * first, because a strict climb stops at the first timing that keeps the rule, whatever its delay.
+ * The strictness of the rules on risk and progression in successive climbs. A new start is climbed leniently at
+ * first, because a strict climb stops at the first timing that keeps them, whatever its delay.
  */
 const STRICTNESS = { lenient: 0.04, moderate: 0.2, normal: 1, strict: 5 };
 const FROM_NEW_START = Object.values(STRICTNESS);
@@ -94,17 +88,17 @@ const keepFewest = <T>(all: readonly T[], count: (one: T) => Violations): T[] =>
   return all.filter((_, k) => compareViolations(counts[k] ?? [], fewest) === 0);
 };
 
-/** Counts what breaks the rules on capacity, progression and level of service, in that order. */
-export const countBrokenRules = (
+/** Counts what breaks the rules on capacity, risk and progression, in that order. */
+const countBrokenRules = (
   { searches }: SignalSystem,
-  { timings, broken, failing }: Settled,
+  { timings, risen, broken }: Settled,
 ): Violations => [
   [...timings].filter(([signal, timing]) => searches.get(signal)?.overloads(timing)).length,
+  risen,
   broken,
-  failing.length,
 ];
 
-const countMissedGoals = ({ broken, failing }: Settled): number => broken + failing.length;
+const countMissedGoals = ({ risen, broken }: Settled): number => risen + broken;
 
 /** True if a result keeps the rules, and refining `start` is unlikely to beat it in any respect. */
 const outclasses = (system: SignalSystem, result: Settled, start: Settled): boolean =>
@@ -138,11 +132,7 @@ const chooseResult = (system: SignalSystem, results: readonly Settled[]): Settle
   )[0];
 };
 
-/** Returns the results of a lenient and a strict climb from `start`, which keep its cycles. */
-export const listRefinements = (system: SignalSystem, start: Timings): Timings[] =>
-  [FROM_NEW_START, FROM_EXISTING].map((steps) => refine(system, start, steps).timings);
-
-/** Climbs again, more strictly each time, while a goal is broken or a guarded lane group fails. */
+/** Climbs again, more strictly each time, while a risk exceeds its limit or a goal is broken. */
 const refine = (
   system: SignalSystem,
   start: Timings,
@@ -150,7 +140,7 @@ const refine = (
 ): Settled => {
   const climb = new HillClimb(system, start, strictness);
   climb.improveBands();
-  climb.improveOffsets(COARSE_SHIFTS_S);
+  climb.pivotOffsets();
   for (const { stepS, shiftsS } of REFINEMENTS) {
     reportStep(system, `adjusting splits and offsets in steps of ${stepS} s`);
     climb.improveOrders();
@@ -236,7 +226,7 @@ const screenCycles = (system: SignalSystem, cycles: CycleRange, startsMax: numbe
       if (order < 0) [fewest, screened] = [violations, []];
       const climb = new HillClimb(system, alignOffsets(system, start), STRICTNESS.lenient);
       climb.improveBands();
-      climb.improveOffsets(COARSE_SHIFTS_S);
+      climb.pivotOffsets();
       const result = climb.settle();
       results.push(result);
       screened.push(result);

@@ -2,34 +2,21 @@
  * Improves the offsets and splits of a system step by step, as TRANSYT does. A step is judged on the
  * approaches near it, so the work grows only in proportion to the number of signals.
  */
-import type { ReportActivity } from '../../../../protocol/activity.ts';
+import { type ReportActivity } from '../../../../protocol/activity.ts';
 import { sumOf } from '../../../../protocol/arithmetic.ts';
 import { type ServedTiming, withOffset } from '../model/capacity-profiles.ts';
-import type { Approach, Route, Signal } from '../model/network.ts';
-import { assessApproach, type GroupPerformance } from '../model/performance.ts';
-import {
-  computeTraffic,
-  dischargeApproach,
-  type Timings,
-  type Traffic,
-  timingOf,
-} from '../model/platoons.ts';
+import { type Approach, type Route, type Signal } from '../model/network.ts';
+import { assessApproach } from '../model/performance.ts';
+import { computeTraffic, dischargeApproach, type Timings, type Traffic, timingOf } from '../model/platoons.ts';
+import { countRisks } from '../model/risks.ts';
+import { type LaneGroup, type Risks } from '../model/search-input.ts';
 import { computeApproachCost, missesTarget } from './objective.ts';
-import {
-  computeFavouredCost,
-  computeRuleCost,
-  countBrokenGoals,
-  type ProgressionGoal,
-} from './progression.ts';
-import type { SignalRequirements } from './requirements.ts';
-import {
-  assessGuarded,
-  computeFailureCost,
-  type GuardedGroups,
-  isFailing,
-} from './service-level.ts';
+import { computeFavouredCost, computeRuleCost, countBrokenGoals, type ProgressionGoal } from './progression.ts';
+import { type SignalRequirements } from './requirements.ts';
+import { addRisks, computeRiskCost, listRisenRisks } from './risk-limits.ts';
+import { computeFailureCost } from './service-level.ts';
 import { findBranch, type SignalTree } from './signal-tree.ts';
-import type { SplitSearch } from './split-search.ts';
+import { type SplitSearch } from './split-search.ts';
 import { listBandTimings } from './street-bands.ts';
 
 export interface SignalSystem {
@@ -42,8 +29,10 @@ export interface SignalSystem {
   readonly streets: readonly (readonly Route[])[];
   /** Empty if only delay counts. */
   readonly goals: readonly ProgressionGoal[];
-  /** Absent if the level of service does not count. */
-  readonly guarded?: GuardedGroups;
+  /** The risks under the existing timings. */
+  readonly riskLimits: Risks;
+  /** The lane groups that should stay better than level of service F. */
+  readonly guarded: ReadonlySet<LaneGroup>;
   /** The traffic of the whole study, because a street may lead out of the system. */
   readonly surroundings?: Traffic;
   readonly onProgress?: ReportActivity | undefined;
@@ -51,18 +40,16 @@ export interface SignalSystem {
 
 export interface Settled {
   readonly timings: Timings;
-  /** The cost of the approaches and of the named directions. Like the next three, in veh-s/h. */
+  /** The cost of the approaches and of the named directions. Like the next two, in veh-s/h. */
   readonly cost: number;
-  /** The part of the cost that is that of the named directions. */
-  readonly favouredCost: number;
-  /** The cost of missing the targets for progression and level of service, at a strictness of 1. */
+  /** The cost of missing the targets for risk and progression, at a strictness of 1. */
   readonly ruleCost: number;
   /** The control delay that the report states. */
   readonly delay: number;
   /** The number of goals that break the rule on progression. */
   readonly broken: number;
-  /** The guarded lane groups that are at level of service F. */
-  readonly failing: readonly GroupPerformance[];
+  /** The number of risks that exceed their limit. */
+  readonly risen: number;
 }
 
 /** A branch is shifted as a whole only if few approaches cross its boundary. */
@@ -72,6 +59,7 @@ const SAVING_MIN = 20;
 /** A second of split that saves fewer vehicle-seconds per hour than this is spare. */
 const SPARE_SAVING_MAX = 5;
 const SPARE_STEPS_S = [6, 1];
+const PIVOT_STEP_S = 5;
 const REPEATS_MAX = 10;
 const ORDER_SHIFTS_S = [0, 6, -6, 12, -12, 18, -18];
 /** Better platoons cannot make up for splits that cost this much more with even arrivals. */
@@ -94,6 +82,8 @@ export class HillClimb {
   readonly #system: SignalSystem;
   readonly #strictness: number;
   #traffic: Traffic;
+  /** The risks of the whole system. A step updates the part that is near it. */
+  #risks: Risks | undefined;
 
   /**
    * A signal that has its existing timing object in `start` stays as it is. `strictness` scales the
@@ -110,20 +100,23 @@ export class HillClimb {
 
   /** Follows all platoons anew, and returns the timings with their total cost. */
   settle(): Settled {
-    const { existing, goals, guarded, surroundings } = this.#system;
+    const { existing, goals, guarded, riskLimits, surroundings } = this.#system;
     const timings = new Map([...existing.keys()].map((one) => [one, this.#timingOf(one)]));
     this.#traffic = computeTraffic(timings, surroundings);
     const approaches = [...timings.keys()].flatMap((signal) => signal.approaches);
     const favouredCost = computeFavouredCost(goals, this.#traffic);
-    const groups = assessGuarded(guarded, approaches, this.#traffic);
+    const risks = countRisks(approaches, this.#traffic);
+    this.#risks = risks;
     return {
       timings,
-      cost: this.#computeCost(approaches) + favouredCost,
-      favouredCost,
-      ruleCost: computeRuleCost(goals, this.#traffic) + computeFailureCost(groups),
+      cost:
+        this.#computeCost(approaches) +
+        favouredCost +
+        computeFailureCost(guarded, approaches, this.#traffic),
+      ruleCost: computeRuleCost(goals, this.#traffic) + computeRiskCost(riskLimits, risks),
       delay: this.#computeDelay(approaches),
       broken: countBrokenGoals(goals, this.#traffic),
-      failing: groups.filter(isFailing),
+      risen: listRisenRisks(riskLimits, risks).length,
     };
   }
 
@@ -162,20 +155,36 @@ export class HillClimb {
     }
   }
 
-  /** Tries each shift in both directions, for every branch and every single signal. */
+  /**
+   * Tries offsets all round the cycle, as Link Pivot does (Day and Bullock 2011), because the best
+   * one is often half a cycle away, and timings that break a rule may lie between.
+   */
+  pivotOffsets(): void {
+    for (const { moved, attempt } of this.#listMoves()) {
+      const starts = moved.map((one) => [one, this.#timingOf(one)] as const);
+      const cycleS = Math.max(...starts.map(([, timing]) => timing.cycleS));
+      for (let byS = PIVOT_STEP_S; byS < cycleS; byS += PIVOT_STEP_S)
+        attempt(starts.map(([one, timing]) => [one, shiftTiming(timing, byS)]));
+    }
+  }
+
+  /** Tries each shift in both directions. */
   improveOffsets(shiftsS: readonly number[]): void {
+    for (const { moved, attempt } of this.#listMoves()) {
+      for (const byS of shiftsS.flatMap((shiftS) => [shiftS, -shiftS]))
+        repeat(() => attempt(moved.map((one) => [one, shiftTiming(this.#timingOf(one), byS)])));
+    }
+  }
+
+  /** Yields every branch and every single signal whose offset can be shifted. */
+  *#listMoves() {
     const { tree, searches } = this.#system;
     for (const signal of searches.keys()) {
       const branch = findBranch(tree, signal, (other) => searches.has(other));
       for (const moved of branch.size > 1 ? [branch, new Set([signal])] : [branch]) {
         const boundary = findBoundary(moved);
-        if (boundary.length === 0 || (moved.size > 1 && boundary.length > BOUNDARY_APPROACHES_MAX))
-          continue;
-        const attempt = this.#prepareSteps(withDownstream(boundary));
-        const shift = (byS: number) =>
-          [...moved].map((one) => [one, shiftTiming(this.#timingOf(one), byS)] as const);
-        for (const byS of shiftsS.flatMap((shiftS) => [shiftS, -shiftS]))
-          repeat(() => attempt(shift(byS)));
+        if (boundary.length > 0 && (moved.size === 1 || boundary.length <= BOUNDARY_APPROACHES_MAX))
+          yield { moved: [...moved], attempt: this.#prepareSteps(withDownstream(boundary)) };
       }
     }
   }
@@ -184,7 +193,8 @@ export class HillClimb {
     for (const [signal, search] of this.#system.searches) {
       const nearby = withDownstream(signal.approaches);
       const attempt = this.#prepareSteps(nearby);
-      const isGoalAtStake = this.#computeGoalCost(this.#findGoals(nearby), nearby) !== 0;
+      const isGoalAtStake =
+        this.#computeGoalCost(this.#findGoals(nearby), nearby, this.#countRisks()) !== 0;
       const lossMax = isGoalAtStake ? Number.POSITIVE_INFINITY : ISOLATED_LOSS_MAX;
       for (const transfer of search.transfers) {
         repeat(() => {
@@ -271,34 +281,56 @@ export class HillClimb {
     const { timings, discharges } = this.#traffic;
     const affected = nearby.filter(({ signal }) => this.#system.existing.has(signal));
     const goals = this.#findGoals(affected);
-    // The rule only adds cost, so a step that fails without it need not be checked against it.
+    // The rules only add cost, so a step that fails without them need not be checked against them.
     const isRuleOnly = goals.every(({ kind }) => kind !== 'favoured');
-    const update = (limit = Number.POSITIVE_INFINITY) => {
-      for (const approach of affected)
+    // A risk also changes with the platoons that `affected` sends on, and with oncoming ones.
+    const reached = withDownstream(affected).filter(({ signal }) => this.#system.existing.has(signal));
+    const exposed = [...new Set(reached.flatMap(({ signal }) => signal.approaches))];
+    const discharge = (approaches: readonly Approach[]) => {
+      for (const approach of approaches)
         discharges.set(approach, dischargeApproach(approach, this.#traffic));
+    };
+    let risks = this.#countRisks();
+    const elsewhere = addRisks(risks, countRisks(exposed, this.#traffic), -1);
+    const update = (limit = Number.POSITIVE_INFINITY) => {
+      discharge(affected);
       const cost = measure(affected);
-      return cost >= limit && isRuleOnly ? cost : cost + this.#computeGoalCost(goals, affected);
+      if (cost >= limit && isRuleOnly) return cost;
+      discharge(reached.slice(affected.length));
+      risks = addRisks(elsewhere, countRisks(exposed, this.#traffic));
+      return cost + this.#computeGoalCost(goals, affected, risks);
     };
     let lowest = update();
+    this.#risks = risks;
     return (
       changes: readonly (readonly [Signal, ServedTiming])[],
       isAllowed = () => true,
     ): boolean => {
       const oldTimings = changes.map(([signal]) => [signal, this.#timingOf(signal)] as const);
-      const oldDischarges = affected.map((approach) => discharges.get(approach));
+      const oldDischarges = reached.map((approach) => discharges.get(approach));
       for (const [signal, timing] of changes) timings.set(signal, timing);
       const cost = update(lowest - savingMin);
       if (cost < lowest - savingMin && isAllowed()) {
         lowest = cost;
+        this.#risks = risks;
         return true;
       }
       for (const [signal, timing] of oldTimings) timings.set(signal, timing);
-      affected.forEach((approach, k) => {
+      reached.forEach((approach, k) => {
         const old = oldDischarges[k];
         if (old) discharges.set(approach, old);
       });
       return false;
     };
+  }
+
+  #countRisks(): Risks {
+    const { existing } = this.#system;
+    this.#risks ??= countRisks(
+      [...existing.keys()].flatMap((one) => one.approaches),
+      this.#traffic,
+    );
+    return this.#risks;
   }
 
   #findGoals(approaches: readonly Approach[]): ProgressionGoal[] {
@@ -308,11 +340,17 @@ export class HillClimb {
     );
   }
 
-  #computeGoalCost(goals: readonly ProgressionGoal[], approaches: readonly Approach[]): number {
-    const groups = assessGuarded(this.#system.guarded, approaches, this.#traffic);
+  #computeGoalCost(
+    goals: readonly ProgressionGoal[],
+    approaches: readonly Approach[],
+    risks: Risks,
+  ): number {
+    const { guarded, riskLimits } = this.#system;
     return (
       computeFavouredCost(goals, this.#traffic) +
-      this.#strictness * (computeRuleCost(goals, this.#traffic) + computeFailureCost(groups))
+      computeFailureCost(guarded, approaches, this.#traffic) +
+      this.#strictness *
+        (computeRuleCost(goals, this.#traffic) + computeRiskCost(riskLimits, risks))
     );
   }
 

@@ -5,19 +5,16 @@
  * split must carry its own traffic, so that no phase depends on the time that others leave.
  */
 
-import type { ServedTiming, Services } from '../model/capacity-profiles.ts';
-import type { Approach } from '../model/network.ts';
+import { type ServedTiming, type Services } from '../model/capacity-profiles.ts';
+import { type Approach } from '../model/network.ts';
 import { VEHICLE_SPACING_M } from '../model/performance.ts';
-import type { Discharges } from '../model/platoons.ts';
+import { type Discharges } from '../model/platoons.ts';
 import { computeIncrementalDelayS } from '../model/queue-discharge.ts';
-import type { LaneGroup } from '../model/search-input.ts';
 
 /** The time that a vehicle loses by braking and accelerating. */
 const STOP_S = 8;
 /** Counts vary from day to day, so a lane group should stay below this v/c. */
 const DEGREE_TARGET = 0.9;
-/** The capacity of a left turn is less certain, because it depends on gaps and on its bay. */
-const LEFT_TURN_DEGREE_TARGET = 0.8;
 /** The cost of each 0.01 by which a v/c exceeds the target, and the limit. */
 const ABOVE_TARGET_COST = 2_000;
 const OVERLOAD_COST = 200_000;
@@ -37,14 +34,11 @@ export const isOverloaded = (services: Services, existing: Services): boolean =>
     ([group, { degree }]) => computeExcess(degree, existing.get(group)?.degree ?? 0, 1) > 0,
   );
 
-const targetOf = ({ turn }: LaneGroup): number =>
-  turn === 'left' ? LEFT_TURN_DEGREE_TARGET : DEGREE_TARGET;
-
 /** True if the v/c of a lane group's split exceeds its target, and by more than in `others`. */
 export const missesTarget = (services: Services, others: Services): boolean =>
   [...services].some(
     ([group, { splitDegree }]) =>
-      computeExcess(splitDegree, others.get(group)?.splitDegree ?? 0, targetOf(group)) > 0,
+      computeExcess(splitDegree, others.get(group)?.splitDegree ?? 0, DEGREE_TARGET) > 0,
   );
 
 /** Without `discharges`, arrivals are even. */
@@ -70,7 +64,7 @@ export const computeApproachCost = (
       flowVph * (waitS + overflowS + STOP_S * stopped) +
       LONG_DELAY.cost * Math.max(0, waitS + overflowS - LONG_DELAY.fromS) +
       SPILLBACK_COST * Math.max(0, spilled) +
-      100 * ABOVE_TARGET_COST * computeExcess(splitDegree, old?.splitDegree ?? 0, targetOf(group)) +
+      100 * ABOVE_TARGET_COST * computeExcess(splitDegree, old?.splitDegree ?? 0, DEGREE_TARGET) +
       100 * OVERLOAD_COST * computeExcess(degree, old?.degree ?? 0, 1);
   }
   return cost;

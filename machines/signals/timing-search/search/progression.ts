@@ -18,21 +18,14 @@ import type { Traffic } from '../model/platoons.ts';
 import {
   assessThroughTraffic,
   averageThroughFlowVph,
-  type Band,
-  measureBand,
   type ThroughFigures,
 } from '../model/through-traffic.ts';
 
 /** What the search owes to the through traffic along some stop lines. */
-export type ProgressionGoal = { readonly stops: readonly ThroughStop[] } & (
-  | { readonly kind: 'street'; readonly before: ThroughFigures }
-  | { readonly kind: 'link'; readonly before: Band }
-  | FavouredDirection
-);
-
-/** A direction that the user named. */
-interface FavouredDirection {
-  readonly kind: 'favoured';
+export interface ProgressionGoal {
+  /** A street keeps the rule. A direction that the user named gets as good as it can. */
+  readonly kind: 'street' | 'favoured';
+  readonly stops: readonly ThroughStop[];
   readonly before: ThroughFigures;
   readonly flowVph: number;
 }
@@ -48,17 +41,11 @@ const NO_MARGIN = { percent: 0, bandS: 0 };
 const BAND_MIN_S = 5;
 const WIDE_BAND_S = 10;
 /** The part of its share of the cycle that a wide band keeps. */
-const KEPT_SHARE = { street: 0.5, link: 0.9 };
-/** Above this v/c, the stops depend on cycle failures, which the analysis only estimates. */
-const NEAR_CAPACITY = 0.9;
+const KEPT_SHARE = 0.5;
 /** The cost of each percentage point, or second of a band, by which a target is missed. */
 const EXCESS_COST = 30_000;
 /** On a named street, a stop counts as this much delay, and a second of band as this much less. */
 const FAVOURED = { stopS: 60, bandS: 0.5, weight: 5 };
-
-/** Returns the seconds that a band lacks to keep `part` of its share of the cycle. */
-const measureShortfallS = (before: Band, after: Band, part: number): number =>
-  (part * before.overlapS * after.cycleS) / before.cycleS - after.overlapS;
 
 /** Returns how far each figure lies beyond its limit, in percentage points or seconds. */
 const measureExcesses = (
@@ -70,7 +57,7 @@ const measureExcesses = (
     (100 * (after[key] - before[key])) / Math.max(before[key], 0.01) + margin.percent;
   // A band may lose its share if the stops do not rise.
   const shareExcess = Math.min(
-    measureShortfallS(before, after, KEPT_SHARE.street) + margin.bandS,
+    (KEPT_SHARE * before.overlapS * after.cycleS) / before.cycleS - after.overlapS + margin.bandS,
     measureRise('stops'),
   );
   const bandExcess = Math.max(BAND_MIN_S + margin.bandS - after.overlapS, shareExcess);
@@ -92,19 +79,10 @@ const measureGoalExcess = (
   traffic: Traffic,
   margin: typeof NO_MARGIN,
 ): number => {
-  switch (goal.kind) {
-    case 'street': {
-      const after = assessThroughTraffic(goal.stops, traffic);
-      const excesses = Object.values(measureExcesses(goal.before, after, margin));
-      return sumOf(excesses.map((excess) => Math.max(0, excess)));
-    }
-    case 'link': {
-      const after = measureBand(goal.stops, traffic);
-      return Math.max(0, measureShortfallS(goal.before, after, KEPT_SHARE.link) + margin.bandS);
-    }
-    case 'favoured':
-      return 0;
-  }
+  if (goal.kind === 'favoured') return 0;
+  const after = assessThroughTraffic(goal.stops, traffic);
+  const excesses = Object.values(measureExcesses(goal.before, after, margin));
+  return sumOf(excesses.map((excess) => Math.max(0, excess)));
 };
 
 export const countBrokenGoals = (goals: readonly ProgressionGoal[], traffic: Traffic): number =>
@@ -123,7 +101,7 @@ export const listBandSignals = (goals: readonly ProgressionGoal[]): Signal[][] =
 export const listFavoured = (goals: readonly ProgressionGoal[]) =>
   goals.filter((goal) => goal.kind === 'favoured');
 
-const weighTrips = ({ flowVph }: FavouredDirection, { delayS, stops }: ThroughFigures): number =>
+const weighTrips = ({ flowVph }: ProgressionGoal, { delayS, stops }: ThroughFigures): number =>
   flowVph * (delayS + FAVOURED.stopS * stops);
 
 /** Returns the cost of the named directions, in vehicle-seconds per hour. */
@@ -160,19 +138,6 @@ export const findCoordinatedRuns = ({ stops }: Route): ThroughStop[][] => {
 };
 
 /**
- * Near capacity, the predicted stops do not show whether the through platoon meets the green. A link
- * to such a stop line therefore keeps its band.
- */
-const listLinkGoals = (run: readonly ThroughStop[], existing: Traffic): ProgressionGoal[] =>
-  run.slice(1).flatMap(({ signal, lanes }, k) => {
-    const service = lanes && existing.timings.get(signal)?.services.get(lanes.group);
-    if (!signal.hasCounts || !service || service.degree <= NEAR_CAPACITY) return [];
-    const stops = run.slice(k, k + 2);
-    const before = measureBand(stops, existing);
-    return before.overlapS >= WIDE_BAND_S ? { kind: 'link', stops, before } : [];
-  });
-
-/**
  * A street that is coordinated only in part is protected as a whole and in each such part, because
  * only the parts have a band. A user who names one direction gives up the opposite one.
  */
@@ -185,6 +150,7 @@ export const listGoals = (
     const describe = (stops: readonly ThroughStop[]) => ({
       stops,
       before: assessThroughTraffic(stops, existing),
+      flowVph: averageThroughFlowVph(stops),
     });
     return (named.length > 0 ? named : routes).flatMap((route): ProgressionGoal[] => {
       const runs = findCoordinatedRuns(route);
@@ -193,8 +159,7 @@ export const listGoals = (
       const flowVph = route.isFavoured ? averageThroughFlowVph(route.stops) : 0;
       return [
         ...protectedRuns.map((stops) => ({ kind: 'street' as const, ...describe(stops) })),
-        ...runs.flatMap((run) => listLinkGoals(run, existing)),
-        ...(flowVph > 0 ? [{ kind: 'favoured' as const, flowVph, ...describe(route.stops) }] : []),
+        ...(flowVph > 0 ? [{ kind: 'favoured' as const, ...describe(route.stops) }] : []),
       ];
     });
   });

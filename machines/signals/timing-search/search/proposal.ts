@@ -2,8 +2,7 @@
  * Searches each system of signals, and decides whether its new timing is required or worth proposing.
  * The search for the least delay runs first, because its result is the measure of what progression
  * costs. A second search follows if that result loses progression, or if the user named a street.
- * Systems that share a protected band are joined for that second search. A result that is worth
- * proposing is repaired if it lets a lane group fall to level of service F, and is then judged again.
+ * Systems that share a protected band are joined for that second search.
  * If the proposal shortens a green of an approach whose queue then overflows, the searches are
  * repeated with that green reserved.
  */
@@ -12,9 +11,11 @@ import { sumOf } from '../../../../protocol/arithmetic.ts';
 import { type ServedTiming, serveTiming } from '../model/capacity-profiles.ts';
 import { listOverflowing } from '../model/link-storage.ts';
 import { type Approach, hasUsableCounts, runsFree, type Signal } from '../model/network.ts';
-import { assessSignal, averageDelayS } from '../model/performance.ts';
+import { assessSignal } from '../model/performance.ts';
 import { selectPhases, wrapToCycle } from '../model/phases.ts';
 import { computeTraffic, type Timings } from '../model/platoons.ts';
+import { predictTotals } from '../model/prediction.ts';
+import { countRisks } from '../model/risks.ts';
 import type { CycleRange, KeptReason, Timing } from '../model/search-input.ts';
 import { searchSystem } from './cycle-search.ts';
 import { HillClimb, type SignalSystem, shiftTiming } from './hill-climb.ts';
@@ -31,8 +32,8 @@ import {
   type SignalRequirements,
 } from './requirements.ts';
 import { measureCycleS, splitsOf } from './rings.ts';
+import { addRisks, listRisenRisks, RISK_NAMES } from './risk-limits.ts';
 import { findGuardedGroups } from './service-level.ts';
-import { repairServiceLevels } from './service-repair.ts';
 import { buildSignalTrees, type SignalTree } from './signal-tree.ts';
 import { computeReservesS, listApproachPhases } from './split-reserves.ts';
 import { type AdjustableSignal, SplitSearch } from './split-search.ts';
@@ -49,7 +50,7 @@ export type Decision =
 export const GAIN_MIN_PERCENT = 5;
 
 /** The delay of a platoon depends on the second at which it arrives, so a change may be off by this factor. */
-const PLATOON_ERROR_FACTOR = 2;
+const PLATOON_ERROR_FACTOR = 1.5;
 
 const ENDS_COORDINATION =
   'the timing found would end the coordination with a neighbour; --break-coordination allows that';
@@ -124,17 +125,8 @@ const searchSystems = (
   const systems = buildSignalTrees(signals).map((tree) =>
     buildSystem(tree, listMembers(tree), { streets, overflowing, onProgress, ids }),
   );
-  const guarded = findGuardedGroups(computeTraffic(timings));
-  const decide = (system: SignalSystem, found: Timings): Decisions => {
-    const members = listMembers(system.tree);
-    const decided = decideSystem(system, members, { found, timings });
-    if (decided.every(([, { kept }]) => kept)) return decided;
-    const guarding = { ...system, guarded, surroundings: computeTraffic(timings) };
-    const repaired = repairServiceLevels(guarding, found, cycles);
-    return repaired === found
-      ? decided
-      : decideSystem(guarding, members, { found: repaired, timings });
-  };
+  const decide = (system: SignalSystem, found: Timings): Decisions =>
+    decideSystem(system, listMembers(system.tree), { found, timings });
   // A band needs a common cycle, also where no platoon is followed from one signal to the next.
   const decisions = buildSignalTrees(signals, listBandSignals(goals)).flatMap((tree) => {
     const members = listMembers(tree);
@@ -153,6 +145,8 @@ const searchSystems = (
       searches: joinMaps(parts.map(({ searches }) => searches)),
       requirements: joinMaps(parts.map(({ requirements }) => requirements)),
       streets,
+      riskLimits: parts.map((part) => part.riskLimits).reduce((a, b) => addRisks(a, b)),
+      guarded: new Set(parts.flatMap((part) => [...part.guarded])),
       goals: goals.filter(({ stops }) => stops.some(({ signal }) => tree.has(signal))),
       surroundings: computeTraffic(timings),
       onProgress,
@@ -186,13 +180,17 @@ const buildSystem = (
   const searches = new Map(
     movable.map((one) => {
       const listReservesS = (cycleS: number) =>
-        computeReservesS(one, { cycleS, isForced, overflowing });
+        computeReservesS(one.signal, { cycleS, isForced, overflowing });
       return [one.signal, new SplitSearch(one, { isForced, listReservesS })];
     }),
   );
+  const existing = new Map(members.map((one) => [one.signal, one.existing]));
+  const traffic = computeTraffic(existing);
   return {
     tree,
-    existing: new Map(members.map(({ signal, existing }) => [signal, existing])),
+    existing,
+    riskLimits: predictTotals(traffic),
+    guarded: findGuardedGroups(traffic),
     searches,
     requirements: listRequirements(movable, { ids, isForced }),
     streets,
@@ -261,6 +259,15 @@ const decideSystem = (
   );
   if (violations < 0) return decisions;
   if (violations > 0) return keepAll({ code: 'no-allowed-timing', message: ENDS_COORDINATION });
+  const approaches = members.flatMap(({ signal }) => signal.approaches);
+  const count = (some: Timings) => countRisks(approaches, computeTraffic(some));
+  const [before, after] = [count(all), count(applyDecisions(all, decisions))];
+  const risen = listRisenRisks(before, after).map((risk) => RISK_NAMES[risk]);
+  if (risen.length > 0)
+    return keepAll({
+      code: 'adds-risk',
+      message: `the best timing found has more ${risen.join(' and ')}`,
+    });
   if (addsLosses(system, all, decisions))
     return keepAll({ code: 'no-allowed-timing', message: LOSES_PROGRESSION });
   const objection = checkDelayGain(system, members, timings);
@@ -281,8 +288,9 @@ const checkDelayGain = (
   timings: Timings,
 ): string | undefined => {
   const counted = members.map(({ signal }) => signal).filter(hasUsableCounts);
-  const existingS = computeDelayS(counted, system.existing);
-  const gainPercent = existingS > 0 ? 100 * (1 - computeDelayS(counted, timings) / existingS) : 0;
+  const computeDelayS = (some: Timings) => predictTotals(computeTraffic(some)).delayS;
+  const existingS = computeDelayS(system.existing);
+  const gainPercent = existingS > 0 ? 100 * (1 - computeDelayS(timings) / existingS) : 0;
   const computeCost = (some: Timings) =>
     new HillClimb({ ...system, goals: [] }, some).settle().cost;
   const hasGain = gainPercent >= GAIN_MIN_PERCENT;
@@ -296,9 +304,8 @@ const checkDelayGain = (
     ? 'has more stops or longer queues'
     : 'delays other traffic by so much that the gain is uncertain';
   const objection = hasGain ? `but ${drawback}` : `and a change must save ${GAIN_MIN_PERCENT} %`;
-  const subject = system.goals.length > 0 ? 'that keeps the progression' : 'found';
-  const condition = system.guarded ? 'with more time for lane groups that would fall to F, ' : '';
-  return `${condition}the best timing ${subject} ${effect}, ${objection}`;
+  const subject = system.goals.length > 0 ? ' and keeps the progression' : '';
+  return `the best timing that adds no risk${subject} ${effect}, ${objection}`;
 };
 
 /** Returns the vehicle-seconds per hour that are saved if every platoon fares worse than predicted. */
@@ -318,11 +325,6 @@ const computeCautiousSaving = (
       return saving > 0 ? saving / PLATOON_ERROR_FACTOR : saving * PLATOON_ERROR_FACTOR;
     }),
   );
-};
-
-const computeDelayS = (signals: readonly Signal[], timings: Timings): number => {
-  const traffic = computeTraffic(timings);
-  return averageDelayS(signals.flatMap((signal) => assessSignal(signal, traffic)));
 };
 
 const normalise = ({ rules }: SignalStudy, { cycleS, offsetS, phases }: Timing): Timing =>
