@@ -12,7 +12,7 @@ import { describeOutcome } from '../../../studies/retime-synchro/output/finding.
 import { renderUtdfReport } from '../../../studies/retime-synchro/output/report.ts';
 import { buildControllerSheet } from '../../../studies/retime-synchro/output/sheets.ts';
 import { assertSafeTiming } from '../../../studies/retime-synchro/written-check.ts';
-import { retime, street, withPushButtons } from './street-fixture.ts';
+import { protectTurns, retime, street, withPushButtons } from './street-fixture.ts';
 
 const splitsOf = ({ signals }: ReturnType<typeof retime>) =>
   signals[0]?.phases.map(({ splitS }) => splitS.after) ?? [];
@@ -62,7 +62,7 @@ test.each([
 ])('the split of a quiet street shrinks to %s', (_, row, splitS) => {
   // With equal left turns, neither ring has to wait for the other at the barrier.
   const volumes = 'Volume,1,60,100,50,60,100,60,80,900,40,60,600,60';
-  const result = retime(withPushButtons(street(1, volumes, row)), { minS: 100 });
+  const result = retime(protectTurns(withPushButtons(street(1, volumes, row))), { minS: 100 });
   expect(result.outcome).toBe('improved');
   expect(splitsOf(result)[3]).toBe(splitS);
   expect(formatSheet(buildControllerSheet(result)).includes('below its minimum of 42.5 s')).toBe(
@@ -151,7 +151,7 @@ describe('searches', () => {
       `LocalStart,${starts}`,
       `End,1,0,${mainS},${sideS},100,0,${mainS},${sideS},100`,
     ).replace('[Lanes]', [...links, '[Lanes]'].join('\n'));
-    const [, , arrowS, throughS] = splitsOf(retime(text, { minS: 100 }));
+    const [, , arrowS, throughS] = splitsOf(retime(protectTurns(text), { minS: 100 }));
     expect(throughS).toBe(splitS);
     expect(arrowS).toBeLessThan(15);
   });

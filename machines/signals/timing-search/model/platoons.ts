@@ -12,7 +12,7 @@ import { findCommonCycleS } from '../../coordination/own-cycle.ts';
 import { type ServedTiming, serveTiming } from './capacity-profiles.ts';
 import { type Approach, type Feeder, runsFree, type Signal, sumFlows } from './network.ts';
 import { type Discharge, dischargeQueue } from './queue-discharge.ts';
-import { type LaneGroup, type Timing } from './search-input.ts';
+import type { LaneGroup, Timing } from './search-input.ts';
 
 export type Timings = ReadonlyMap<Signal, ServedTiming>;
 
@@ -111,6 +111,7 @@ export const computeArrivals = (
   if (!feeder || !from || !to || findCommonCycleS(from.cycleS, to.cycleS) === undefined)
     return undefined;
   if (feeder.signal !== signal && (runsFree(signal) || runsFree(feeder.signal))) return undefined;
+  if (feeder.signal.hasImpossibleCounts) return undefined;
   const profiles = feeder.sources.map(
     ({ approach: source, group }) =>
       (discharges.get(source)?.get(group) ?? from.services.get(group)?.isolated)?.departures,

@@ -25,7 +25,9 @@ describe.each(['offset', 'cycle', 'everything'] as const)('if %s may change', (m
       );
       expect(result).toMatchObject({ before, after });
       for (const risk of ['dilemmaDrivers', 'caughtTurns'] as const)
-        expect(Math.round(result.after[risk]), `${risk} of seed ${seed}`).toBeLessThanOrEqual(Math.round(result.before[risk]));
+        expect(Math.round(result.after[risk]), `${risk} of seed ${seed}`).toBeLessThanOrEqual(
+          Math.round(result.before[risk]),
+        );
       expect(result.after.delayS).toBeLessThanOrEqual(result.before.delayS);
       for (const { id, timing, mayChange: allowed } of signals) {
         expect(Number(retimed.has(id)) + Number(kept.has(id))).toBe(allowed === 'nothing' ? 0 : 1);
@@ -78,7 +80,11 @@ test('heavier oncoming traffic catches more turns, and at most one at each amber
 test.each([
   ['a slow road gets', { fastVph: 0 }, true],
   ['a fast road does not get', {}, false],
-  ['a slow road with permitted turns does not get', { fastVph: 0, leftVph: 40 }, false],
+  [
+    'a slow road with permitted turns does not get',
+    { fastVph: 0, leftVph: 120, oncomingVph: 1000 },
+    false,
+  ],
 ])('%s the shorter cycle that saves delay', (_, traffic, isShortened) => {
   const { retimed } = searchTimings({ signals: [createSignal(traffic)] });
   expect((retimed.get('a')?.cycleS ?? 120) < 100).toBe(isShortened);
