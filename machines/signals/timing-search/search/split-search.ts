@@ -1,7 +1,7 @@
 /** Finds the splits of one signal for a given cycle, by moving time between its phases. */
 
 import { roundToMs, sumOf } from '../../../../protocol/arithmetic.ts';
-import { createServiceModel, type ServedTiming, withOffset, serveTiming } from '../model/capacity-profiles.ts';
+import { createServiceModel, type ServedTiming, withOffset } from '../model/capacity-profiles.ts';
 import { type Signal } from '../model/network.ts';
 import { type SignalInput, type Timing, type TimingRules } from '../model/search-input.ts';
 import { computeApproachCost, isOverloaded } from './objective.ts';
