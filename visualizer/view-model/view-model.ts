@@ -33,10 +33,12 @@ export interface PlaybackFrame {
 
 /**
  * The playback mode: either paused at `atMs` (`still`), or playing from `atMs` until playback
- * reaches the current time (`replay`).
+ * reaches the current time (`replay`). `isAtEnd` is set if it was paused at the latest time, which
+ * a step of a simulation that is under way may still exceed.
  */
 export type PlaybackMode =
-  { readonly kind: 'live' } | { readonly kind: 'still' | 'replay'; readonly atMs: number };
+  | { readonly kind: 'live' }
+  | { readonly kind: 'still' | 'replay'; readonly atMs: number; readonly isAtEnd?: boolean };
 
 export interface Selection {
   readonly node?: string | undefined;
@@ -97,7 +99,8 @@ export class ViewModel implements SourceListener {
   constructor(source: Source, { pausedAtMs, selection = {} }: ViewOptions = {}) {
     this.source = source;
     this.selection.value = selection;
-    if (pausedAtMs !== undefined) this.mode.value = { kind: 'still', atMs: pausedAtMs };
+    if (pausedAtMs !== undefined)
+      this.mode.value = { kind: 'still', atMs: pausedAtMs, isAtEnd: true };
     this.source.clock?.setSpeed(pausedAtMs === undefined ? 1 : 0);
     source.open(this);
     requestAnimationFrame(this.#onAnimationFrame);
@@ -173,10 +176,13 @@ export class ViewModel implements SourceListener {
     this.#setMode({ kind: 'live' });
   }
 
-  /** Pauses playback at `atMs`, which defaults to the displayed time. */
-  pause(atMs: number = this.#playbackFrame.value?.t ?? this.endMs): void {
+  /** Pauses playback, by default at the displayed time. */
+  pause(requestedMs?: number): void {
+    const atMs = requestedMs ?? this.#playbackFrame.value?.t ?? this.endMs;
+    const isAtEnd =
+      requestedMs === undefined ? this.currency.value === 'present' : atMs >= this.endMs;
     const first = this.#history?.firstMs ?? 0;
-    this.#setMode({ kind: 'still', atMs: Math.min(Math.max(atMs, first), this.endMs) });
+    this.#setMode({ kind: 'still', atMs: Math.min(Math.max(atMs, first), this.endMs), isAtEnd });
   }
 
   /** Replays an episode step by step in the Cluster view. The nodes keep running meanwhile. */
@@ -197,9 +203,6 @@ export class ViewModel implements SourceListener {
   toggle(): void {
     if (this.replay.position.value) this.replay.toggle();
     else if (this.mode.value.kind === 'still') this.play();
-    // A simulation stops at its own present, which a step that is under way may still advance.
-    else if (this.source.clock && this.mode.value.kind === 'live')
-      this.#setMode({ kind: 'still', atMs: Number.POSITIVE_INFINITY });
     else this.pause();
   }
 
@@ -211,12 +214,12 @@ export class ViewModel implements SourceListener {
       return;
     }
     const atMs = this.#playbackFrame.value?.t ?? this.endMs;
-    this.pause(atMs);
+    this.pause();
     const next = this.#history?.findTime(isStepTarget, atMs, isBackward);
     if (next !== undefined) this.pause(next);
     else if (!isBackward && this.source.clock) {
       this.source.clock.step(STEP_MS);
-      this.mode.value = { kind: 'still', atMs: atMs + STEP_MS };
+      this.mode.value = { kind: 'still', atMs: atMs + STEP_MS, isAtEnd: true };
     }
   }
 
@@ -264,10 +267,7 @@ export class ViewModel implements SourceListener {
     const { value: mode } = this.mode;
     if (mode.kind === 'live') return 'present';
     // A paused simulation waits for the page, but a live district goes on.
-    if (!this.source.clock || this.replay.position.value) return 'past';
-    // A link runs its simulation to the end of the millisecond that it names.
-    const isBehind = Math.floor(mode.atMs) + 1 < Math.floor(this.endMs);
-    return this.#playbackFrame.value && isBehind ? 'past' : 'present';
+    return this.source.clock && mode.isAtEnd ? 'present' : 'past';
   }
 
   #select(intersection: string, streets: Streets | undefined): void {

@@ -302,6 +302,10 @@ test('the web UI reports a lost connection, and reconnects when the district res
   up.signal('SIGINT');
   await page.getByText('Disconnected.').waitFor();
   await up.ended();
+  // The page still claims nothing, and offers nothing, while it tries to reconnect.
+  await page.waitForEvent('websocket');
+  const claims = page.locator('[data-leader], .live[aria-pressed=true], .side-panel button');
+  expect([await page.getByText('Disconnected.').count(), await claims.count()]).toEqual([1, 0]);
   const port = new URL(url).port;
   sandbox.start('up', sandbox.path('crossroads.json'), '--json', '--page-port', port);
   await page.getByText('Disconnected.').waitFor({ state: 'hidden' });

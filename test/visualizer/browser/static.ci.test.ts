@@ -69,9 +69,27 @@ test('the simulation elects a new leader after the leader is killed, and rewindi
   await rewindTo(page, `${former} elected leader in term`);
   expect(await waitForLeader(page, next)).toBe(former);
   expect(await page.getByRole('button', { name: 'Resume', exact: true }).isVisible()).toBe(true);
+  const notice = page.getByText('Showing the past');
+  const restart = page.getByRole('button', { name: 'Restart', exact: true });
+  expect([await notice.count(), await restart.count()]).toEqual([1, 0]);
   await page.keyboard.press('l');
   expect(await waitForLeader(page, former)).toBe(next);
+  expect([await notice.count(), await restart.count()]).toEqual([0, 1]);
   expect(errors).toEqual([]);
+});
+
+test('the choices of a view survive a change of tab and a reload', async () => {
+  const { page } = await openPaused(fixture.browser, `${fixture.url}?seed=5&t=100#view=time-space`);
+  const corridor = page.getByRole('combobox', { name: 'Corridor' });
+  const [second] = await corridor.selectOption({ index: 1 });
+  await page.getByRole('button', { name: '3 cycles' }).click();
+  await page.getByRole('tab', { name: 'Messages' }).click();
+  await page.getByRole('button', { name: 'Elections', pressed: true }).click();
+  await page.reload();
+  await page.getByRole('button', { name: 'Elections', pressed: false }).waitFor();
+  await page.getByRole('tab', { name: 'Time-space' }).click();
+  expect(await corridor.inputValue()).toBe(second);
+  await page.getByRole('button', { name: '3 cycles', pressed: true }).waitFor();
 });
 
 test('the getting-started panel offers to kill the leader, and another node then becomes leader', async () => {
