@@ -4,11 +4,27 @@
  */
 
 import { assert } from '../../../protocol/assert.ts';
-import { connectSignals, createSignal, findLanes, type Route, type Signal } from './model/network.ts';
+import {
+  connectSignals,
+  createSignal,
+  findLanes,
+  type Route,
+  type Signal,
+} from './model/network.ts';
 import { changeOf } from './model/phases.ts';
 import { followTimings, timingOf } from './model/platoons.ts';
 import { predictTotals } from './model/prediction.ts';
-import { type CycleRange, type KeptReason, type Phase, type Prediction, type RouteInput, type SearchInput, type SearchResult, type SignalInput, type Timing } from './model/search-input.ts';
+import type {
+  CycleRange,
+  KeptReason,
+  Phase,
+  Prediction,
+  RouteInput,
+  SearchInput,
+  SearchResult,
+  SignalInput,
+  Timing,
+} from './model/search-input.ts';
 import { listGoals } from './search/progression.ts';
 import { proposeTimings, type SignalStudy } from './search/proposal.ts';
 import { readRings } from './search/rings.ts';

@@ -13,7 +13,7 @@ import { assert } from '../../../../protocol/assert.ts';
 import { sumFlows } from './network.ts';
 import { type PhaseDemand, SNEAKERS } from './phase-demand.ts';
 import { changeOf, recallsCrossing, wrapToCycle } from './phases.ts';
-import { type Phase, type Timing } from './search-input.ts';
+import type { Phase, Timing } from './search-input.ts';
 
 /** An average cycle. A vehicle always calls its phase, so splits are those of the served cycles. */
 export interface RunningTiming extends Timing {

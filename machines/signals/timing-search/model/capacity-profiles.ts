@@ -11,7 +11,7 @@ import { groupsOf, phaseNumbersOf, type Signal, sumFlows } from './network.ts';
 import { type LaneDemand, listPhaseDemands, type PhaseDemand, SNEAKERS } from './phase-demand.ts';
 import { changeOf, isContinued, selectPhases } from './phases.ts';
 import { computeGreenShare, type Discharge, dischargeQueue } from './queue-discharge.ts';
-import { type LaneGroup, type Timing } from './search-input.ts';
+import type { LaneGroup, Timing } from './search-input.ts';
 import { computeFlowOnRed } from './turns-on-red.ts';
 
 /** What a timing offers to a lane group. It does not depend on the offset. */

@@ -5,11 +5,11 @@
  * overflows, and avoids half cycles on a short street.
  */
 
-import { type Approach, type Signal } from './network.ts';
+import type { Approach, Signal } from './network.ts';
 import { assessApproach, type GroupPerformance } from './performance.ts';
-import { type Traffic } from './platoons.ts';
+import type { Traffic } from './platoons.ts';
 import { assessQueues, computeQueue95M, type Queues } from './queues.ts';
-import { type LaneGroup } from './search-input.ts';
+import type { LaneGroup } from './search-input.ts';
 
 /** Distances run from centre to centre, so they include one junction, assumed to be 80 ft wide. */
 const JUNCTION_M = 24.4;

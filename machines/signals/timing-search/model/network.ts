@@ -2,7 +2,7 @@
 
 import { DILEMMA_ZONE } from '../../../../protocol/district/signal-rules.ts';
 import { memoise } from '../../../../protocol/memoise.ts';
-import { type ApproachInput, type LaneGroup, type RouteInput, type SignalDescription } from './search-input.ts';
+import type { ApproachInput, LaneGroup, RouteInput, SignalDescription } from './search-input.ts';
 
 export interface Signal extends SignalDescription {
   readonly approaches: readonly Approach[];

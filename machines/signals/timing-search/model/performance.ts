@@ -9,9 +9,9 @@ import { sumOf } from '../../../../protocol/arithmetic.ts';
 import { isUnsignalised } from './capacity-profiles.ts';
 import { type Approach, phaseNumbersOf, type Signal, sumFlows } from './network.ts';
 import { selectPhases } from './phases.ts';
-import { type Traffic } from './platoons.ts';
+import type { Traffic } from './platoons.ts';
 import { computeIncrementalDelayS } from './queue-discharge.ts';
-import { type LaneGroup } from './search-input.ts';
+import type { LaneGroup } from './search-input.ts';
 import { STOP_LOSS_S } from './turns-on-red.ts';
 
 export interface GroupPerformance<A extends Approach = Approach> {

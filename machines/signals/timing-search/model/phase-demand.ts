@@ -1,9 +1,9 @@
 /** Finds what calls and extends each phase of an actuated controller. It does not depend on the timing. */
 
 import { sumOf } from '../../../../protocol/arithmetic.ts';
-import { type Signal } from './network.ts';
+import type { Signal } from './network.ts';
 import { selectPhases } from './phases.ts';
-import { type LaneGroup, type Phase } from './search-input.ts';
+import type { LaneGroup, Phase } from './search-input.ts';
 
 /** The left turns that clear at the end of a permitted green, even if there was no gap. */
 export const SNEAKERS = 2;

@@ -1,7 +1,7 @@
 /** Relates the phases of a controller by ring, barrier and time. File formats use it for their own phases. */
 
 import { mod, remainderOf, roundToMs } from '../../../../protocol/arithmetic.ts';
-import { type Phase } from './search-input.ts';
+import type { Phase } from './search-input.ts';
 
 type Placed = Pick<Phase, 'barrier' | 'ring' | 'position'>;
 

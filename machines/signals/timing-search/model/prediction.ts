@@ -2,9 +2,9 @@
 
 import { hasUsableCounts, sumFlows } from './network.ts';
 import { assessApproach, averageDelayS, averageStops } from './performance.ts';
-import { type Traffic } from './platoons.ts';
+import type { Traffic } from './platoons.ts';
 import { countRisks } from './risks.ts';
-import { type Prediction } from './search-input.ts';
+import type { Prediction } from './search-input.ts';
 
 export const predictTotals = (traffic: Traffic): Prediction => {
   const approaches = [...traffic.timings.keys()].flatMap((one) => one.approaches);

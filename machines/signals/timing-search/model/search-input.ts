@@ -5,7 +5,7 @@
  * A signal is a ring-and-barrier controller (NEMA TS 2). One with stages has a single ring, in which
  * each stage is a phase, and a lane group lists every stage in which it has green.
  */
-import { type ReportActivity } from '../../../../protocol/activity.ts';
+import type { ReportActivity } from '../../../../protocol/activity.ts';
 
 /** A phase in a ring. Its split is its green, followed by its amber and its red clearance. */
 export interface Phase {

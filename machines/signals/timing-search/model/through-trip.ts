@@ -7,8 +7,8 @@
 import { mod, remainderOf } from '../../../../protocol/arithmetic.ts';
 import { createRecentCache, memoise } from '../../../../protocol/memoise.ts';
 import { createProfile, nextSecond, repeatProfile } from '../../coordination/flow-profile.ts';
-import { type Service } from './capacity-profiles.ts';
-import { type Lanes, type Signal, type ThroughStop } from './network.ts';
+import type { Service } from './capacity-profiles.ts';
+import type { Lanes, Signal, ThroughStop } from './network.ts';
 import { assessApproach } from './performance.ts';
 import { computeArrivals, type Discharges, type Traffic } from './platoons.ts';
 import { computeGreenShare } from './queue-discharge.ts';

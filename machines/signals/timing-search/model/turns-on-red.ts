@@ -9,7 +9,7 @@
  * is occupied for the share q / (1 + q) of the time. Under a constant capacity, this converges to the manual's formula.
  */
 import { createProfile } from '../../coordination/flow-profile.ts';
-import { type LaneGroup } from './search-input.ts';
+import type { LaneGroup } from './search-input.ts';
 
 /** The time that a vehicle loses by stopping, looking for a gap and accelerating. */
 export const STOP_LOSS_S = 12;

@@ -8,11 +8,17 @@
 import { sumOf } from '../../../../protocol/arithmetic.ts';
 import { withOffset } from '../model/capacity-profiles.ts';
 import { hasCloseNeighbour } from '../model/link-storage.ts';
-import { type Timings } from '../model/platoons.ts';
-import { type CycleRange } from '../model/search-input.ts';
+import type { Timings } from '../model/platoons.ts';
+import type { CycleRange } from '../model/search-input.ts';
 import { HillClimb, type Settled, type SignalSystem } from './hill-climb.ts';
 import { listFavoured } from './progression.ts';
-import { compareViolations, countViolations, fitsCycle, isInRange, type Violations } from './requirements.ts';
+import {
+  compareViolations,
+  countViolations,
+  fitsCycle,
+  isInRange,
+  type Violations,
+} from './requirements.ts';
 import { findBandOffsetS } from './signal-tree.ts';
 
 export const CYCLE_S_MAX = 240;

@@ -2,21 +2,32 @@
  * Improves the offsets and splits of a system step by step, as TRANSYT does. A step is judged on the
  * approaches near it, so the work grows only in proportion to the number of signals.
  */
-import { type ReportActivity } from '../../../../protocol/activity.ts';
+import type { ReportActivity } from '../../../../protocol/activity.ts';
 import { sumOf } from '../../../../protocol/arithmetic.ts';
 import { type ServedTiming, withOffset } from '../model/capacity-profiles.ts';
-import { type Approach, type Route, type Signal } from '../model/network.ts';
+import type { Approach, Route, Signal } from '../model/network.ts';
 import { assessApproach } from '../model/performance.ts';
-import { computeTraffic, dischargeApproach, type Timings, type Traffic, timingOf } from '../model/platoons.ts';
+import {
+  computeTraffic,
+  dischargeApproach,
+  type Timings,
+  type Traffic,
+  timingOf,
+} from '../model/platoons.ts';
 import { countRisks } from '../model/risks.ts';
-import { type LaneGroup, type Risks } from '../model/search-input.ts';
+import type { LaneGroup, Risks } from '../model/search-input.ts';
 import { computeApproachCost, missesTarget } from './objective.ts';
-import { computeFavouredCost, computeRuleCost, countBrokenGoals, type ProgressionGoal } from './progression.ts';
-import { type SignalRequirements } from './requirements.ts';
+import {
+  computeFavouredCost,
+  computeRuleCost,
+  countBrokenGoals,
+  type ProgressionGoal,
+} from './progression.ts';
+import type { SignalRequirements } from './requirements.ts';
 import { addRisks, computeRiskCost, listRisenRisks } from './risk-limits.ts';
 import { computeFailureCost } from './service-level.ts';
 import { findBranch, type SignalTree } from './signal-tree.ts';
-import { type SplitSearch } from './split-search.ts';
+import type { SplitSearch } from './split-search.ts';
 import { listBandTimings } from './street-bands.ts';
 
 export interface SignalSystem {
@@ -284,7 +295,9 @@ export class HillClimb {
     // The rules only add cost, so a step that fails without them need not be checked against them.
     const isRuleOnly = goals.every(({ kind }) => kind !== 'favoured');
     // A risk also changes with the platoons that `affected` sends on, and with oncoming ones.
-    const reached = withDownstream(affected).filter(({ signal }) => this.#system.existing.has(signal));
+    const reached = withDownstream(affected).filter(({ signal }) =>
+      this.#system.existing.has(signal),
+    );
     const exposed = [...new Set(reached.flatMap(({ signal }) => signal.approaches))];
     const discharge = (approaches: readonly Approach[]) => {
       for (const approach of approaches)

@@ -5,10 +5,10 @@
  * split must carry its own traffic, so that no phase depends on the time that others leave.
  */
 
-import { type ServedTiming, type Services } from '../model/capacity-profiles.ts';
-import { type Approach } from '../model/network.ts';
+import type { ServedTiming, Services } from '../model/capacity-profiles.ts';
+import type { Approach } from '../model/network.ts';
 import { VEHICLE_SPACING_M } from '../model/performance.ts';
-import { type Discharges } from '../model/platoons.ts';
+import type { Discharges } from '../model/platoons.ts';
 import { computeIncrementalDelayS } from '../model/queue-discharge.ts';
 
 /** The time that a vehicle loses by braking and accelerating. */

@@ -4,8 +4,8 @@
  */
 
 import { findCommonCycleS } from '../../coordination/own-cycle.ts';
-import { type Signal } from '../model/network.ts';
-import { type CycleRange, type RequiredSplit, type Timing } from '../model/search-input.ts';
+import type { Signal } from '../model/network.ts';
+import type { CycleRange, RequiredSplit, Timing } from '../model/search-input.ts';
 
 export interface UnmetLimit {
   readonly code: 'cycle' | 'min-green' | 'crossing';

@@ -2,7 +2,7 @@
 
 import { roundToMs, sumOf } from '../../../../protocol/arithmetic.ts';
 import { combinePhases, groupByBarrier, ROUNDING_S, wrapToCycle } from '../model/phases.ts';
-import { type Phase, type Timing } from '../model/search-input.ts';
+import type { Phase, Timing } from '../model/search-input.ts';
 
 /** One time in seconds for each phase, in the order of the controller's phases. */
 export type Splits = readonly number[];

@@ -6,7 +6,7 @@
  */
 
 import { sumOf } from '../../../../protocol/arithmetic.ts';
-import { type Risks } from '../model/search-input.ts';
+import type { Risks } from '../model/search-input.ts';
 
 /** The cost of each event in an hour by which a target is missed. */
 const EVENT_COST = 10_000;
@@ -27,7 +27,9 @@ export const listRisenRisks = (before: Risks, after: Risks): (keyof Risks)[] =>
 /** Returns the cost of missing the targets, in vehicle-seconds per hour. */
 export const computeRiskCost = (limits: Risks, risks: Risks): number => {
   const findTarget = (limit: number) => Math.min(limit, Math.round(limit) + 0.5 - MARGIN_EVENTS);
-  return EVENT_COST * sumOf(RISKS.map((risk) => Math.max(0, risks[risk] - findTarget(limits[risk]))));
+  return (
+    EVENT_COST * sumOf(RISKS.map((risk) => Math.max(0, risks[risk] - findTarget(limits[risk]))))
+  );
 };
 
 export const addRisks = (risks: Risks, others: Risks, factor = 1): Risks => ({

@@ -1,9 +1,9 @@
 /** The cost that keeps a lane group from falling to level of service F, unless that saves much. */
 
-import { type Approach } from '../model/network.ts';
+import type { Approach } from '../model/network.ts';
 import { assessApproach } from '../model/performance.ts';
-import { type Traffic } from '../model/platoons.ts';
-import { type LaneGroup } from '../model/search-input.ts';
+import type { Traffic } from '../model/platoons.ts';
+import type { LaneGroup } from '../model/search-input.ts';
 
 /** F begins above 80 s. A step is judged only on the approaches near it, so the search aims lower. */
 const DELAY_TARGET_S = 79.8;

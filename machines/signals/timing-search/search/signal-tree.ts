@@ -6,9 +6,15 @@
 
 import { type GreenWindow, maximiseBandwidth } from '../../coordination/bandwidth.ts';
 import { findCommonCycleS } from '../../coordination/own-cycle.ts';
-import { type Approach, type Feeder, phaseNumbersOf, type Signal, sumFlows } from '../model/network.ts';
+import {
+  type Approach,
+  type Feeder,
+  phaseNumbersOf,
+  type Signal,
+  sumFlows,
+} from '../model/network.ts';
 import { changeOf, selectPhases } from '../model/phases.ts';
-import { type LaneGroup, type Timing } from '../model/search-input.ts';
+import type { LaneGroup, Timing } from '../model/search-input.ts';
 
 /** The signals of a system, each with its parent in the tree. Parents come before their children. */
 export type SignalTree = ReadonlyMap<Signal, Signal | undefined>;

@@ -2,10 +2,22 @@
 
 import { roundToMs, sumOf } from '../../../../protocol/arithmetic.ts';
 import { createServiceModel, type ServedTiming, withOffset } from '../model/capacity-profiles.ts';
-import { type Signal } from '../model/network.ts';
-import { type SignalInput, type Timing, type TimingRules } from '../model/search-input.ts';
+import type { Signal } from '../model/network.ts';
+import type { SignalInput, Timing, TimingRules } from '../model/search-input.ts';
 import { computeApproachCost, isOverloaded } from './objective.ts';
-import { fillCycle, findCoordinatedPhases, findMainPhase, layOutSplits, measureCycleS, measureStaggersS, type PhasePair, type Rings, type Splits, splitsOf, swapPhases } from './rings.ts';
+import {
+  fillCycle,
+  findCoordinatedPhases,
+  findMainPhase,
+  layOutSplits,
+  measureCycleS,
+  measureStaggersS,
+  type PhasePair,
+  type Rings,
+  type Splits,
+  splitsOf,
+  swapPhases,
+} from './rings.ts';
 
 /** A signal whose timing may change. */
 export interface AdjustableSignal {

@@ -1,8 +1,8 @@
 /** Gives the signals of a whole street the offsets, and phase orders, of its widest green bands. */
 import { type BandStop, maximiseBandwidth } from '../../coordination/bandwidth.ts';
 import { type ServedTiming, withOffset } from '../model/capacity-profiles.ts';
-import { type Route, type Signal, type ThroughStop } from '../model/network.ts';
-import { type Timings } from '../model/platoons.ts';
+import type { Route, Signal, ThroughStop } from '../model/network.ts';
+import type { Timings } from '../model/platoons.ts';
 import { listThroughGreens } from '../model/through-traffic.ts';
 
 /** The weights of a street's second direction, relative to the first, that are tried. */
