@@ -6,8 +6,8 @@
  * turn. Such a signal therefore changes no more often than its plan, and follows the plan's offset.
  * Greens only ever end earlier than planned, and the time that they leave passes along the rings:
  *
- * - No green ends before its force-off while a known vehicle is in its dilemma zone.
- * - If sensors cover that zone, a green takes the first moment without one shortly before its force-off.
+ * - No green gaps out while a known vehicle is in its dilemma zone.
+ * - If sensors cover that zone, a held green takes the first empty moment shortly before its force-off.
  * - While a waiting phase has a split failure, any other green ends with its queue. So does a maximum
  *   recall with far less traffic than the main street, if sensors cover every dilemma zone. Elsewhere,
  *   the main street's longer green would fill the gaps in which the signals downstream have their ambers.
@@ -16,8 +16,8 @@
  *   force-off floats, because an amber that cuts a moving queue catches about twice as many drivers.
  * - A late walk interrupts no green, unless that green would otherwise rest.
  *
- * Rejected alternatives: leaving the cycle where sensors cover the dilemma zone, which lost more by
- * stopping platoons than it gained; a clearance hold, which at 1.5 s added about 5 % to the delay;
+ * Rejected alternatives: leaving the cycle where sensors cover the dilemma zone, which gained on some
+ * streets and lost up to 38 % on others; a clearance hold, whose 1.5 s added about 5 % to the delay;
  * and ending a green after its force-off, which can leave too little time for the next phase.
  */
 import { sumOf } from '../../../../protocol/arithmetic.ts';
