@@ -30,8 +30,10 @@ export interface ProgramRecordingOptions {
   readonly programs?: string | undefined;
   /** The end of the warm-up. */
   readonly measuredFromS?: number | undefined;
-  /** Further arguments for SUMO. */
-  readonly args?: readonly string[];
+  /** A further output of SUMO, which must be read before the run's folder is deleted. */
+  readonly output?:
+    | { listArguments(folder: string): string[]; read(folder: string): Promise<void> }
+    | undefined;
   /** Stops the run, which then rejects with the signal's reason. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -48,7 +50,7 @@ const LAMPS_BY_STATE: readonly (readonly [RegExp, Lamp])[] = [
 export const recordPrograms = async (
   scenario: SumoScenario,
   observed: { intersections: readonly Intersection[]; span: TimeRange | undefined },
-  { seed, teleportS, programs, measuredFromS, args = [], signal }: ProgramRecordingOptions,
+  { seed, teleportS, programs, measuredFromS, output, signal }: ProgramRecordingOptions,
 ) => {
   signal?.throwIfAborted();
   const { span } = observed;
@@ -62,6 +64,7 @@ export const recordPrograms = async (
   });
   const programFile = join(folder.path, 'programs.add.xml');
   await writeFile(programFile, programs ?? '<additional/>');
+  const args = output?.listArguments(folder.path) ?? [];
   const traffic = await startScenario({
     scenario: { ...results.scenario, additional: [...results.scenario.additional, programFile] },
     intersections,
@@ -85,6 +88,7 @@ export const recordPrograms = async (
     riskCounts: risks.counts,
     ...(intersections.length > 0 && { longestRedS: longestS, longestRedAt: place }),
   };
+  await output?.read(folder.path);
   return { recording, figures };
 };
 

@@ -5,6 +5,7 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { findOutput } from '../../formats/sumo/io/output-files.ts';
 import { formatProgramFile } from '../../formats/sumo/programs/program-file.ts';
 import { readScenario } from '../../formats/sumo/scenario.ts';
 import { readControllers } from '../../formats/synchro/utdf/controller-reader.ts';
@@ -149,6 +150,8 @@ const findActuated = (corridor: CorridorScenario, { before, after, ids }: Timing
     ids,
   );
 
+const TRIPS_FILE = 'greenwave-routes.xml';
+
 export interface Run {
   readonly programs: string;
   readonly results: RunFigures;
@@ -165,16 +168,21 @@ const simulate = (
     const scenario = await readScenario(files.scenario);
     const { measuredFromS } = resolvePeriod(scenario, {});
     const run = async ({ seed, programs }: { seed: number; programs: string }): Promise<Run> => {
-      const routes = join(folder, `trips-${[...programFiles].indexOf(programs)}.xml`);
-      const args = seed === seeds[0] ? buildRouteOutputArguments(routes) : [];
+      let flows: TurningFlow[] | undefined;
+      const trips = {
+        listArguments: (own: string) => buildRouteOutputArguments(join(own, TRIPS_FILE)),
+        read: async (own: string) => {
+          const { file } = await findOutput(own, TRIPS_FILE);
+          flows = compareTurningFlows(corridor, await readMeasuredTrips(file));
+        },
+      };
+      const output = seed === seeds[0] ? trips : undefined;
       const { figures: results } = await recordPrograms(
         scenario,
         { intersections: [], span: undefined },
-        { seed, programs, signal, measuredFromS, args, teleportS: DRIVE_DEFAULTS.teleportAfterS },
+        { seed, programs, signal, measuredFromS, output, teleportS: DRIVE_DEFAULTS.teleportAfterS },
       );
-      if (seed !== seeds[0]) return { programs, results };
-      const flows = compareTurningFlows(corridor, await readMeasuredTrips(routes));
-      return { programs, results, flows };
+      return { programs, results, ...(flows && { flows }) };
     };
     const items = seeds.flatMap((seed) =>
       [...programFiles].map((programs) => ({ seed, programs })),
