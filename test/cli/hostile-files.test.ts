@@ -153,7 +153,7 @@ test('a journal that uses __proto__ as a name does not pollute prototypes', () =
   const lamps = JSON.parse('{"__proto__":"green","polluted":"green"}');
   const lines = [
     { ...common, kind: 'lamps', intersection: name, lamps },
-    { ...common, kind: 'said', id: name, to: name, type: name, bytes: 1 },
+    { ...common, kind: 'said', id: name, peer: name, type: name, bytes: 1 },
     { ...common, kind: 'heard', id: name, peer: name, type: name, bytes: 1 },
     { ...common, kind: 'process', standing: 'started', pid: 1 },
     { ...common, kind: 'fact', event: { type: 'election.elected', leader: name, term: 1 } },
