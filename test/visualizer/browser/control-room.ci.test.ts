@@ -9,6 +9,7 @@ import { isSkipped, missingForHosts } from '../../network/prerequisites.ts';
 import { ControlRoom } from './control-room/control-room.ts';
 import { testOperatorFaults, testOperatorTasks } from './control-room/operator-tasks.ts';
 import { testPermissions } from './control-room/permission-tasks.ts';
+import { testTimingTasks } from './control-room/timing-tasks.ts';
 
 const missing = [...missingForHosts, ...(findChromium() ? [] : [CHROMIUM_MISSING])];
 
@@ -16,5 +17,6 @@ describe.skipIf(isSkipped('the control room', missing))('a control room', () => 
   const room = new ControlRoom();
   describe('the operator', () => testOperatorTasks(room));
   describe('permissions', () => testPermissions(room));
+  describe('timing and history', () => testTimingTasks(room));
   describe('last, with faults', () => testOperatorFaults(room));
 });
