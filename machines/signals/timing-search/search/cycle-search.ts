@@ -40,8 +40,8 @@ const TIE_SHARE = 0.02;
 
 /**
  * The strictness of the rules on risk and progression in successive climbs. A new start is climbed
- * leniently at
- * first, because a strict climb stops at the first timing that keeps them, whatever its delay.
+ * leniently at first, because a strict climb stops at the first timing that keeps them, whatever
+ * its delay.
  */
 const STRICTNESS = { lenient: 0.04, moderate: 0.2, normal: 1, strict: 5 };
 const FROM_NEW_START = Object.values(STRICTNESS);
