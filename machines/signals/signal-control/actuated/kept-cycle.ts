@@ -10,7 +10,7 @@
  * - If sensors cover that zone, a held green takes the first empty moment shortly before its force-off.
  * - While a waiting phase has a split failure, any other green ends with its queue. So does a maximum
  *   recall with far less traffic than the main street, if sensors cover every dilemma zone. Elsewhere,
- *   the main street's longer green would fill the gaps in which the signals downstream have their ambers.
+ *   the main street's longer green would fill the gaps that the ambers downstream use.
  * - A phase with a lane that has no working sensor runs until its force-off.
  * - A phase with a split failure has a fixed force-off. If it is a coordinated one, every other
  *   force-off floats, because an amber that cuts a moving queue catches about twice as many drivers.
