@@ -1,5 +1,6 @@
 /** Lists the progress and the outcomes of the commands that were given in this page, in every view. */
 import { hasEnded, type Outcome } from '../model/operations.ts';
+import { formatTimestamp } from '../view-model/format.ts';
 import type { PaneProps } from '../view-model/view-model.ts';
 import { Icon } from './icon.tsx';
 import './operation.css';
@@ -20,7 +21,8 @@ export const OutcomeList = ({ model: { operator } }: PaneProps) => (
         <strong class="status">{LABELS[outcome.status]}</strong>
         <div>
           <p>
-            <strong>{outcome.title}.</strong> {outcome.text}
+            <strong>{outcome.title}</strong>
+            {outcome.text && `: ${outcome.text}`}
           </p>
           {outcome.obstacles.map((obstacle) => (
             <p key={obstacle} class="warn">
@@ -28,6 +30,7 @@ export const OutcomeList = ({ model: { operator } }: PaneProps) => (
             </p>
           ))}
         </div>
+        <time class="faint number">{formatTimestamp(outcome.atMs).slice(0, -'.000'.length)}</time>
         {hasEnded(outcome) && (
           <button
             type="button"

@@ -9,7 +9,7 @@ import type {
   SessionOptions,
 } from '../../runtime/district/operator/district-session.ts';
 import {
-  formatOrderEffect,
+  describeOrderEffect,
   formatOrderInForce,
 } from '../../runtime/district/operator/order-effect-text.ts';
 import { prepareOrder } from '../../runtime/district/operator/order-submission.ts';
@@ -43,16 +43,16 @@ export interface OperationContext {
   }) => Promise<Outcome>;
 }
 
-const awaitsLamps = () => 'Committed. The lamps follow at their next safe change.';
+const awaitsLamps = () => 'committed. The lamps follow at their next safe change.';
 
 const reportPlan = (result: PlanResult): Report => {
   const pending = findUnconfirmed(result);
-  if (result.unchanged) return { isDone: true, text: 'The district already has these values.' };
+  if (result.unchanged) return { isDone: true, text: 'the district already has these values.' };
   if (pending.length === 0)
-    return { isDone: true, text: 'It is in effect at every signal that runs the plan.' };
+    return { isDone: true, text: 'it is in effect at every signal that runs the plan.' };
   const text = result.replacedBy
-    ? `The plan ${result.replacedBy} took over before this one was confirmed.`
-    : `It stays in force, but is not confirmed by ${formatNames(pending)}.`;
+    ? `the plan ${result.replacedBy} took over before this one was confirmed.`
+    : `it stays in force, but is not confirmed by ${formatNames(pending)}.`;
   return { isDone: false, text };
 };
 
@@ -69,7 +69,7 @@ const handlers: {
       committed: awaitsLamps,
       ended: (results) => ({
         isDone: results.every(({ outcome }) => outcome === 'done'),
-        text: [...results.map(formatOrderEffect), formatOrderInForce(results) ?? []]
+        text: [...results.map(describeOrderEffect), formatOrderInForce(results) ?? []]
           .flat()
           .join('. '),
       }),
@@ -87,7 +87,7 @@ const handlers: {
           `the district has no such call at ${intersection}. A call from the cabinet’s own input ends when that input does`,
         );
       },
-      ended: () => ({ text: 'The call is cancelled.' }),
+      ended: () => ({ text: 'the call is cancelled.' }),
     }),
 
   acknowledge: ({ about }, { user, run }) =>
@@ -107,7 +107,7 @@ const handlers: {
         const nodes = new Set(results.flatMap(({ alarms }) => alarms.flatMap((one) => one.nodes)));
         const isRecorded = results.every((one) => one.isRecorded);
         const note = isRecorded ? '' : ' It may be missing from the history.';
-        return { text: `Confirmed by ${formatNames([...nodes].sort())}.${note}` };
+        return { text: `confirmed by ${formatNames([...nodes].sort())}.${note}` };
       },
     }),
 
@@ -121,7 +121,7 @@ const handlers: {
   resumeSchedule: (_, { run }) =>
     run({
       prepare: releasePlan,
-      ended: () => ({ text: 'The schedule selects the plan again.' }),
+      ended: () => ({ text: 'the schedule selects the plan again.' }),
     }),
 
   editTiming: (edit, { district, run }) =>

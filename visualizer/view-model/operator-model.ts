@@ -21,6 +21,8 @@ export interface TrackedOutcome extends Outcome {
   readonly id: number;
   /** The command, as the user has confirmed it. */
   readonly title: string;
+  /** When this was known. An outcome is not updated once the command has ended. */
+  readonly atMs: number;
 }
 
 interface CommandOptions {
@@ -80,7 +82,9 @@ export class OperatorModel {
     const id = ++this.#lastId;
     const show = (outcome: Outcome) => {
       const others = this.outcomes.peek().filter((one) => one.id !== id);
-      this.outcomes.value = [{ ...outcome, id, title }, ...others].sort((a, b) => b.id - a.id);
+      this.outcomes.value = [{ ...outcome, id, title, atMs: Date.now() }, ...others].sort(
+        (a, b) => b.id - a.id,
+      );
       onProgress?.(outcome);
     };
     const done = this.outcomes.peek().filter(({ status }) => status === 'done');

@@ -21,15 +21,18 @@ const describeUnstored = ({ intersection, unstoredAt }: OrderResult): string =>
       'node then stores the override, and its alarm storeFailed ends. If it has no such alarm, ' +
       'restart it with --data on a persistent disk';
 
-export const formatOrderEffect = (result: OrderResult): string => {
+/** Says when an override took effect, or why it has not. */
+export const describeOrderEffect = (result: OrderResult): string => {
   const { intersection, outcome, knownMs, lampsMs, reason = 'silent' } = result;
-  if (outcome === 'pending') {
-    const label = reason === 'ended' ? 'Not shown' : 'Pending';
-    return `${intersection}: ${label}: ${PENDING_TEXTS[reason](intersection)}${describeUnstored(result)}`;
-  }
+  if (outcome === 'pending') return PENDING_TEXTS[reason](intersection) + describeUnstored(result);
   return isForcing(result) || result.order === 'fixed'
-    ? `${intersection}: received after ${formatDuration(knownMs ?? 0)}`
-    : `${intersection}: shown after ${formatDuration(lampsMs ?? 0)}`;
+    ? `received after ${formatDuration(knownMs ?? 0)}`
+    : `shown after ${formatDuration(lampsMs ?? 0)}`;
+};
+
+export const formatOrderEffect = (result: OrderResult): string => {
+  const label = result.reason === 'ended' ? 'Not shown: ' : 'Pending: ';
+  return `${result.intersection}: ${result.outcome === 'pending' ? label : ''}${describeOrderEffect(result)}`;
 };
 
 export const formatOrderInForce = (results: readonly OrderResult[]): string | undefined =>

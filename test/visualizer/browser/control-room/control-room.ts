@@ -20,6 +20,8 @@ const PEOPLE = {
   tom: '--commands order,preempt --intersection x2',
 } as const;
 type Person = keyof typeof PEOPLE;
+/** A name is text, even if it looks like markup. */
+const USER_NAMES = { ann: 'ann', tom: '<b>tom</b>' } as const;
 
 interface Watch {
   readonly watch: Process;
@@ -109,7 +111,7 @@ export class ControlRoom {
 
   /** Returns a person's `greenwave watch`, which the tests share. */
   watchOf(person: Person, { operates = true } = {}): Promise<Watch> {
-    const flags = operates ? ` --operate --by ${person}` : '';
+    const flags = operates ? ` --operate --by ${USER_NAMES[person]}` : '';
     const words = `watch town.json --interface HERE --key-file ${person}.key${flags}`;
     return this.#watches.getOrInsertComputed(words, async () => {
       const watch = this.launch(OFFICE, words);

@@ -108,7 +108,7 @@ export const testOperatorFaults = (room: ControlRoom): void => {
     const acknowledged = await confirm(page, 'Acknowledge the alarms about x3', 'crew is sent');
     await click(page, 'x3', 'Override');
     const flash = await confirm(page, 'Set x3 to flash until further notice');
-    expect(await readOutcome(acknowledged)).toMatch(/^Done .* Confirmed by n3\.$/);
+    expect(await readOutcome(acknowledged)).toMatch(/^Done .* confirmed by n3\./);
     await expectRow(page, 'x3').toContain('acknowledged by ann');
     expect(await readOutcome(flash)).toMatch(/^Pending .* stays in force.* lamp driver/);
     expect(errors).toEqual([]);

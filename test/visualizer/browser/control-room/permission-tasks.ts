@@ -63,6 +63,7 @@ export const testPermissions = (room: ControlRoom): void => {
     await rowOf(page, 'x1').getByText('preempted for EW').waitFor();
     expect(await listCommands(page)).toEqual(['Override…']);
     await rowOf(page, 'x2').getByRole('button', { name: 'Override' }).click();
+    await page.getByText('Recorded for <b>tom</b> (key tom)').waitFor();
     expect(await findSeriousViolations(page, 'dialog')).toEqual([]);
 
     const onlyX2 = /^refused: .*may not issue commands for x1, only for x2$/s;
