@@ -1,6 +1,7 @@
 /**
  * Derives call events: phase calls from detected vehicles, and pedestrian calls from push buttons.
- * As the Indiana enumerations specify, a recall is not logged as a call.
+ * As the Indiana enumerations specify, a recall is not logged as a call. Nor is a vehicle that
+ * the node only assumes behind a silent loop.
  */
 import { recallLaneOf } from '../../../machines/signals/vehicle-detection/calls/recall.ts';
 import { isGreen, type Lamps } from '../../../protocol/cabinet/lamp.ts';
@@ -22,6 +23,9 @@ export const createCallEvents = ({ intersection, numbers }: RecordingContext): L
   const toPhaseLamps = createPhaseLamps(intersection);
   let lamps: Lamps = {};
   let activeCalls: ReadonlySet<string> = new Set();
+
+  /** For each signal group with loops: whether one of them was occupied since its last green began. */
+  const isActuated = new Map<string, boolean>();
 
   const updateCalls = (current: ReadonlySet<string>, at: number): CabinetEvent[] => {
     const event = (code: number) => (group: string) => {
@@ -47,12 +51,26 @@ export const createCallEvents = ({ intersection, numbers }: RecordingContext): L
   return {
     handle: (fact, at) => {
       switch (fact.type) {
-        case 'lamps.shown':
+        case 'sensors.read':
+          for (const reading of fact.readings) {
+            if (reading.kind !== 'loop') continue;
+            for (const group of reading.groups)
+              isActuated.set(
+                group,
+                isActuated.get(group) || reading.occupancy + reading.passed > 0,
+              );
+          }
+          return [];
+        case 'lamps.shown': {
+          const before = lamps;
           lamps = toPhaseLamps(fact.lamps);
+          for (const group of isActuated.keys())
+            if (isGreen(lamps[group]) && !isGreen(before[group])) isActuated.delete(group);
           return updateCalls(
             new Set([...activeCalls].filter((group) => !isGreen(lamps[group]))),
             at,
           );
+        }
         case 'lamps.input':
           if (fact.input !== 'call' || fact.isInternal) return [];
           return buttonEvents(
@@ -69,7 +87,12 @@ export const createCallEvents = ({ intersection, numbers }: RecordingContext): L
                 : groups,
             ),
           );
-          return updateCalls(new Set(waiting.filter((group) => vehicles.has(group))), at);
+          return updateCalls(
+            new Set(
+              waiting.filter((group) => vehicles.has(group) && isActuated.get(group) !== false),
+            ),
+            at,
+          );
         }
         case 'arrivals.lost':
           return updateCalls(new Set(), at);

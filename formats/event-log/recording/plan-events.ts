@@ -1,5 +1,6 @@
 /** Derives coordination events from the active plan: pattern, cycle length, offset and splits. */
 import { runningPlanOf } from '../../../machines/district/commands/adjustments.ts';
+import { keepsPlanCycle } from '../../../machines/signals/signal-control/actuated/kept-cycle.ts';
 import { mod, roundToMs } from '../../../protocol/arithmetic.ts';
 import { planOf } from '../../../protocol/district/log/free-plans.ts';
 import { cycleTimingOf, NO_CYCLE, type Plan, runsFree } from '../../../protocol/district/plan.ts';
@@ -70,7 +71,12 @@ export const createPlanEvents = ({
 
   /** The first green after a start names no plan, because the start-up sequence has chosen it. */
   let isStarting = false;
-  const followsPlan = (mode: string): boolean => mode === 'coordinated' || mode === 'fixed';
+  const followsPlan = (mode: string): boolean => {
+    const own = adopted?.intersections.find(({ id }) => id === intersection.id);
+    return mode === 'adaptive'
+      ? keepsPlanCycle(intersection, own)
+      : mode === 'coordinated' || mode === 'fixed';
+  };
 
   const computeParameters = (plan: Plan | undefined) =>
     listPlanParameters(plan, { intersection, numbers, clockLeadS });

@@ -14,22 +14,30 @@ import {
   PHASE_CALL_END,
   WALK,
 } from '../../../../formats/event-log/event-codes.ts';
+import type { CabinetEvent } from '../../../../formats/event-log/recording/cabinet-event.ts';
 import { createControllerEvents } from '../../../../formats/event-log/recording/controller-events.ts';
 import { createLampEvents } from '../../../../formats/event-log/recording/lamp-events.ts';
 import { validateImport } from '../../../../formats/import/import-result.ts';
 import { importUtdf } from '../../../../formats/synchro/import/import-utdf.ts';
 import { createSimulatedCabinet } from '../../../../gateways/inputs/simulated-cabinet.ts';
-import { isGreen } from '../../../../protocol/cabinet/lamp.ts';
+import { assert } from '../../../../protocol/assert.ts';
+import { isGreen, type Lamps } from '../../../../protocol/cabinet/lamp.ts';
+import type { Fact } from '../../../../protocol/district/events/event.ts';
 import { facts } from '../../../../protocol/district/events/local-events.ts';
 import { createPlanNumberLookup, numbersOf } from '../../../../protocol/district/numbers.ts';
 import { withDefaults } from '../../../../protocol/district/resolved-district.ts';
-import { createRandom } from '../../../../simulation/district/random.ts';
-import { createSimulation } from '../../../../simulation/district/simulation.ts';
+import { createRandom, type Random } from '../../../../simulation/district/random.ts';
+import { createSimulation, type Simulation } from '../../../../simulation/district/simulation.ts';
 import {
   drawTimingSheet,
   formatUtdf,
 } from '../../../machines/signals/signal-control/random-timing-sheet.ts';
 import { listSeeds, sized } from '../../../size.ts';
+
+interface Period {
+  readonly fromMs: number;
+  toMs: number;
+}
 
 const END_MS = 700_000;
 const NODE_DOWN = { fromMs: 250_500, toMs: 275_000 };
@@ -38,32 +46,38 @@ const SENSORS_DOWN = { fromMs: 480_500, toMs: 520_000 };
 const SETTLING_MS = 5_000;
 const FREE_PATTERN = 254;
 
-const isWithin = ({ fromMs, toMs }, atMs) => fromMs <= atMs && atMs < toMs;
-const isRecorded = (atMs, outages = [NODE_DOWN, SENSORS_DOWN]) =>
+const isWithin = ({ fromMs, toMs }: Period, atMs: number) => fromMs <= atMs && atMs < toMs;
+const isRecorded = (atMs: number, outages = [NODE_DOWN, SENSORS_DOWN]) =>
   [{ fromMs: 0, toMs: 0 }, ...outages].every(
     ({ fromMs, toMs }) => !isWithin({ fromMs: fromMs - 1_000, toMs: toMs + SETTLING_MS }, atMs),
   );
 
 /** Draws timing sheets until one has a crossing with a push button. */
-const importSignal = (random, isCoordinated) => {
+const importSignal = (random: Random, isCoordinated: boolean) => {
   for (let attempt = 0; attempt < 50; attempt += 1) {
     const utdf = formatUtdf(drawTimingSheet(random, isCoordinated), 45);
     const { district } = validateImport('sheet', importUtdf(utdf, { name: 'sheet' }));
     if (
-      district.intersections[0].groups.some(({ kind, onCall }) => kind === 'pedestrian' && onCall)
+      district.intersections[0]?.groups.some(({ kind, onCall }) => kind === 'pedestrian' && onCall)
     )
       return district;
   }
   throw new Error('no timing sheet has a push button');
 };
 
-const runSignal = async (seed) => {
+const runSignal = async (seed: number) => {
   const random = createRandom(seed, 'evidence');
   const isCoordinated = seed % 2 === 1;
   const file = importSignal(random, isCoordinated);
-  const district = withDefaults(file);
+  // The import states `coordinated` or `actuated`. Every third signal gets the default instead.
+  const intersections = file.intersections.map((one) =>
+    seed % 3 === 0 ? { ...one, control: 'adaptive' as const } : one,
+  );
+  const district = withDefaults({ ...file, intersections });
   const [intersection] = district.intersections;
-  const numbers = numbersOf(district).intersections.get(intersection.id);
+  const numbers = numbersOf(district).intersections.get(intersection?.id ?? '');
+  assert(intersection?.node && intersection.lanes && numbers, 'the sheet has one signal');
+  const { node } = intersection;
   const context = {
     intersection,
     numbers,
@@ -77,7 +91,7 @@ const runSignal = async (seed) => {
       .filter(({ movements = [] }) => movements.some(({ from }) => from === id))
       .map((group) => group.id),
     perHour: random.pick([0, 60, 200]),
-    stays: [],
+    stays: [] as Period[],
   }));
   const buildFrame = createSimulatedCabinet({
     intersection,
@@ -86,25 +100,28 @@ const runSignal = async (seed) => {
     startMs: 0,
   });
 
-  const [log, presses, shown] = [[], [], []];
+  const log: CabinetEvent[] = [];
+  const presses: { atMs: number; group: string }[] = [];
+  const shown: { atMs: number; lamps: Lamps }[] = [];
   const lampEvents = createLampEvents(intersection, numbers);
-  let recorder = createControllerEvents(intersection.node, context);
-  const simulation = createSimulation({
+  let recorder = createControllerEvents(node, context);
+  const simulation: Simulation = createSimulation({
     seed,
     district,
     stopwatch: {
       begin: (event) => {
-        if (Object.hasOwn(facts, event.type)) log.push(...recorder.handle(event, simulation.now()));
+        if (Object.hasOwn(facts, event.type))
+          log.push(...recorder.handle(event as Fact, simulation.now()));
       },
       end: () => {},
     },
-    shown: ({ atMs, lamps }) => {
+    shown: ({ t: atMs, lamps }) => {
       shown.push({ atMs, lamps });
       log.push(...lampEvents.update(atMs, lamps));
     },
   });
-  const { cabinet } = simulation.node(intersection.node);
-  const stepSecond = (nowMs) => {
+  const { cabinet } = simulation.node(node);
+  const stepSecond = (nowMs: number) => {
     const lamps = shown.at(-1)?.lamps ?? {};
     const frame = buildFrame(
       zones.map(({ stays }) => stays.slice(-2)),
@@ -113,7 +130,7 @@ const runSignal = async (seed) => {
     // After an outage, the buttons are reported as failed, so that their crossings are on recall.
     const failed = crossings.map(({ id }) => {
       const sensor = `people ${id}`;
-      return { sensor, fault: 'noActivity', lanes: [sensor], groups: [id] };
+      return { sensor, fault: 'noActivity' as const, lanes: [sensor], groups: [id] };
     });
     if (!isWithin(SENSORS_DOWN, nowMs))
       simulation.sense(intersection.id, isRecorded(nowMs) ? frame : { ...frame, failed });
@@ -126,35 +143,41 @@ const runSignal = async (seed) => {
     for (const { id: group } of crossings) {
       if (!random.chance(1 / 120)) continue;
       presses.push({ atMs: nowMs, group });
-      for (const active of [true, false]) cabinet.input({ input: 'call', group, active });
+      for (const active of [true, false]) cabinet?.input({ input: 'call', group, active });
     }
   };
   simulation.start();
   for (let atMs = 1_000; atMs <= END_MS; atMs += 1_000) simulation.at(atMs, () => stepSecond(atMs));
-  simulation.at(NODE_DOWN.fromMs, () => simulation.kill(intersection.node));
+  simulation.at(NODE_DOWN.fromMs, () => simulation.kill(node));
   simulation.at(NODE_DOWN.toMs, () => {
-    recorder = createControllerEvents(intersection.node, context);
-    simulation.restart(intersection.node);
+    recorder = createControllerEvents(node, context);
+    simulation.restart(node);
   });
   await simulation.run(END_MS);
   expect(simulation.violations).toEqual([]);
   log.sort((one, other) => one.at - other.at);
-  const numberOf = (group) =>
-    file.intersections[0].groups.find(({ id }) => id === group).number ?? numbers.groups.get(group);
+  const numberOf = (group: string) =>
+    file.intersections[0]?.groups.find(({ id }) => id === group)?.number ??
+    numbers.groups.get(group);
   return { isCoordinated, crossings, zones, presses, shown, log, numberOf };
 };
 
 const seconds = Array.from({ length: END_MS / 1_000 - 2 }, (_, k) => (k + 1) * 1_000);
 
-describe.each(listSeeds(1, sized(2, 40)))('the event log of imported signal %i', async (seed) => {
+describe.each(listSeeds(1, sized(3, 40)))('the event log of imported signal %i', async (seed) => {
   const { isCoordinated, crossings, zones, presses, shown, log, numberOf } = await runSignal(seed);
-  const select = (...codes) => log.filter(({ code }) => codes.includes(code));
+  const select = (...codes: number[]) => log.filter(({ code }) => codes.includes(code));
   /** Readers carry no state across the gap that they mark where a node has restarted. */
-  const isOnAt = (events, parameter, atMs, onCode) => {
+  const isOnAt = (
+    events: CabinetEvent[],
+    parameter: number | undefined,
+    atMs: number,
+    onCode: number,
+  ) => {
     const last = events.findLast((one) => one.parameter === parameter && one.at <= atMs);
     return last?.code === onCode && (atMs < NODE_DOWN.fromMs || last.at >= NODE_DOWN.toMs);
   };
-  const lampsAt = (atMs) => shown.findLast((one) => one.atMs <= atMs)?.lamps ?? {};
+  const lampsAt = (atMs: number) => shown.findLast((one) => one.atMs <= atMs)?.lamps ?? {};
 
   test('shows each loop as occupied exactly when it was', () => {
     const edges = select(DETECTOR_ON, DETECTOR_OFF);
@@ -173,8 +196,9 @@ describe.each(listSeeds(1, sized(2, 40)))('the event log of imported signal %i',
   });
 
   test('has each press under the number of its crossing, and no other', () => {
-    const isUp = (atMs) => isRecorded(atMs, [NODE_DOWN]);
-    const toSecond = ({ at, parameter }) => `${Math.round(at / 1_000)} ${parameter}`;
+    const isUp = (atMs: number) => isRecorded(atMs, [NODE_DOWN]);
+    const toSecond = ({ at, parameter }: { at: number; parameter: number | undefined }) =>
+      `${Math.round(at / 1_000)} ${parameter}`;
     const pressed = presses.map(({ atMs, group }) => ({ at: atMs, parameter: numberOf(group) }));
     expect(pressed.length).toBeGreaterThan(0);
     for (const code of [PEDESTRIAN_DETECTOR_ON, PEDESTRIAN_DETECTOR_OFF, PEDESTRIAN_CALL]) {
@@ -189,7 +213,7 @@ describe.each(listSeeds(1, sized(2, 40)))('the event log of imported signal %i',
   test('has each walk that the lamps showed', () => {
     const walks = shown.flatMap(({ atMs, lamps }, k) =>
       crossings
-        .filter(({ id }) => k > 0 && isGreen(lamps[id]) && !isGreen(shown[k - 1].lamps[id]))
+        .filter(({ id }) => k > 0 && isGreen(lamps[id]) && !isGreen(shown[k - 1]?.lamps[id]))
         .map(({ id }) => ({ at: atMs, code: WALK, parameter: numberOf(id) })),
     );
     expect(select(WALK)).toEqual(walks);
@@ -214,7 +238,7 @@ describe.each(listSeeds(1, sized(2, 40)))('the event log of imported signal %i',
     const missing = zones.flatMap(({ lane, groups, stays }) =>
       seconds
         .filter((atMs) => {
-          const hasWaited = (ms) =>
+          const hasWaited = (ms: number) =>
             isRecorded(ms) &&
             stays.some((one) => isWithin(one, ms)) &&
             groups.every((group) => lampsAt(ms)[group] === 'red');
