@@ -106,7 +106,7 @@ export const HELD_OUT_SEED_MIN = 100;
 /** These served to tune 0.11.0 or an earlier release. Those at 94 and 180 are overloaded. */
 const EARLIER_TUNING_STREETS = selectCorridors(94, 180, 17, 20, 24, 25, 33, 93, 99, 147);
 
-/** A ring of eight signals with counts and one cycle, and a neighbour. Four are on earlier streets. */
+/** Two adjoining blocks with counts and one cycle. Four signals are on earlier streets, and SUMO cannot actuate 517 and 522. */
 export const GRID = defineCorridor('Grid at Rural Road', [49, 50, 521, 522, 64, 63, 76, 517, 33]);
 
 /**

@@ -108,8 +108,8 @@ export const STUDY_TABLES = {
   },
 } satisfies Record<string, Table>;
 
-/** The leader gets 15 minutes of counts, and the signals five more to get in step. */
-export const JUDGED_PERIOD = { warmUpS: 1200, endS: 2400 };
+/** The warm-up gives the leader 15 minutes of counts. Fewer than about ten cycles would not average out. */
+export const JUDGED_PERIOD = { warmUpS: 900, endS: 2100 };
 
 export const JUDGED_RISKS = [
   'strandedTurns',
