@@ -305,7 +305,7 @@ const run = async (file: string, options: Options, signal: AbortSignal): Promise
     teleportS: options.teleport,
     jobs: options.jobs,
     deadlineMs,
-    ...(report !== undefined && { byIntersection: true, laterRuns: DIAGRAM_RUNS }),
+    ...(report !== undefined && { laterRuns: DIAGRAM_RUNS }),
     searchRunsMax: runs,
     signal,
     watch: (read) => {

@@ -21,6 +21,7 @@ import {
   nameStreets,
   type SheetRow,
 } from '../../studies/retime-sumo/timing-sheet.ts';
+import { LIMITED_RISKS, type LimitedRisk } from '../../studies/retime-sumo/verdict.ts';
 import { formatSheetCsv } from './row-text.ts';
 
 export interface RetimeContext {
@@ -38,11 +39,17 @@ const MEASURES = {
   meanStops: 'stops',
   meanPeopleDelayS: 'pedestrian delay (s)',
   teleports: 'teleports',
+  ...LIMITED_RISKS,
 } as const;
 type Measure = keyof typeof MEASURES;
 
+const isRisk = (measure: string): measure is LimitedRisk => measure in LIMITED_RISKS;
+
+const readMeasure = (run: RunFigures, measure: Measure): number =>
+  isRisk(measure) ? (run.riskCounts?.[measure] ?? 0) : run[measure];
+
 const compare = ({ existingRuns, candidateRuns }: Retiming, measure: Measure) => {
-  const select = (runs: readonly RunFigures[]) => runs.map((run) => run[measure]);
+  const select = (runs: readonly RunFigures[]) => runs.map((run) => readMeasure(run, measure));
   const [existing, candidate] = [select(existingRuns), select(candidateRuns)];
   return {
     ...(existing.length > 0 && { filed: estimateMean(existing) }),
@@ -71,7 +78,7 @@ export const summariseRetiming = (retiming: Retiming, context: RetimeContext) =>
     retiming;
   const measures = Object.keys(MEASURES) as Measure[];
   const selectMeasures = (run: RunFigures | undefined) =>
-    run && Object.fromEntries(measures.map((measure) => [measure, run[measure]]));
+    run && Object.fromEntries(measures.map((measure) => [measure, readMeasure(run, measure)]));
   return {
     ...context,
     outcome,
@@ -127,7 +134,7 @@ export const formatRetiming = (summary: ReturnType<typeof summariseRetiming>): s
 const formatComparison = ({ comparison, outcome, seeds }: ReturnType<typeof summariseRetiming>) => {
   const rows = Object.entries(MEASURES).flatMap(([measure, label]) => {
     const { filed: existing, candidate, difference, changePercent } = comparison[measure] ?? {};
-    if (!existing || !(existing.mean || candidate?.mean)) return [];
+    if (!existing || !(existing.mean || candidate?.mean || isRisk(measure))) return [];
     const percent = changePercent ? ` (${formatEstimate(changePercent, 1, '+')} %)` : '';
     const digits = measure === 'meanStops' ? 2 : 1;
     const change = `${formatEstimate(difference, digits, '+')}${percent}`;

@@ -24,7 +24,7 @@ export interface StudyOptions {
 /** The number of SUMO runs that the diagrams need. */
 export const DIAGRAM_RUNS = 2;
 
-/** The retiming must have runs of the existing programs, measured by intersection. */
+/** The retiming must have runs of the existing programs. */
 export const buildRetimingStudy = async (
   scenario: SumoScenario,
   retiming: Retiming,

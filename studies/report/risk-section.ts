@@ -36,7 +36,7 @@ const renderRow = (
 
 const formatCount = (mean: number): string => formatNumber(mean, mean < 100 ? 1 : 0);
 
-/** Returns nothing if SUMO ran alone, as in a retiming. */
+/** Returns nothing if the runs have not counted the risks. */
 export const renderRisks = (pair: Pair): Content => {
   if (!pair.after.runs.some(({ riskCounts }) => riskCounts)) return undefined;
   const measures = Object.values<RiskMeasure>(RISK_MEASURES).map((measure) => ({

@@ -10,10 +10,11 @@ import { DEFAULT_MAX_WAIT_S } from '../../protocol/district/signal-rules.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { computeWarmUpS, isShort, listPeriodWarnings } from '../comparison/short-period.ts';
 import { describeUnservedCounts, findUnservedCounts } from '../comparison/unserved-counts.ts';
+import { recordPrograms } from '../drive/program-recording.ts';
 import type { RunFigures } from '../drive/summary/run-figures.ts';
 import { type ExistingLight, listExistingLights } from './existing-lights.ts';
 import { findDemandPeriod } from './measured-trips.ts';
-import { runPlain, runWithTrips } from './plain-run.ts';
+import { runWithTrips } from './plain-run.ts';
 import { buildRetimedDistrict, importExistingDistrict } from './retimed-district.ts';
 import { formatRetimedPrograms, isRetimed } from './retimed-programs.ts';
 import { BudgetExhausted, RunBudget } from './run-budget.ts';
@@ -32,8 +33,6 @@ export interface RetimeOptions extends UserLimits {
   readonly deadlineMs?: number | undefined;
   /** The largest number of SUMO runs of candidates. */
   readonly searchRunsMax?: number | undefined;
-  /** Measures the judging runs by intersection, as a report needs. */
-  readonly byIntersection?: boolean;
   /** The number of runs for which the caller needs time before the deadline. */
   readonly laterRuns?: number;
   /** Stops all runs. The retiming then rejects with the signal's reason. */
@@ -76,6 +75,8 @@ export interface Retiming {
 
 export const DEFAULT_CYCLES: CycleRange = { minS: 30, maxS: 150 };
 const SEARCH_SEED_FIRST = 1001;
+/** A judging run follows every vehicle to count the risks, and takes as long as this many of the search. */
+const JUDGING_COST = 3;
 
 /** Widens the usual range to the existing cycles, as far as the default waiting limit allows. */
 const findDefaultCycles = (lights: readonly ExistingLight[]): CycleRange => {
@@ -90,7 +91,7 @@ const findDefaultCycles = (lights: readonly ExistingLight[]): CycleRange => {
 
 /** Rejects with `SumoError` if SUMO fails, and with `OperatorError` if the scenario is unsuitable. */
 export const retime = async (scenario: SumoScenario, options: RetimeOptions): Promise<Retiming> => {
-  const { seeds, teleportS, jobs, deadlineMs, searchRunsMax, byIntersection, signal } = options;
+  const { seeds, teleportS, jobs, deadlineMs, searchRunsMax, signal } = options;
   const first = seeds.some((seed) => Math.abs(seed - SEARCH_SEED_FIRST - 1) <= 1)
     ? Math.max(...seeds) + 1
     : SEARCH_SEED_FIRST;
@@ -100,24 +101,20 @@ export const retime = async (scenario: SumoScenario, options: RetimeOptions): Pr
     deadlineMs,
     searchRunsMax,
     signal,
-    judgingRuns: seeds.length + jobs * (options.laterRuns ?? 0),
+    judgingRuns: JUDGING_COST * seeds.length + jobs * (options.laterRuns ?? 0),
   });
   let progress: Omit<RetimeProgress, 'searchRuns'> = { step: 'measuring', judgingRuns: 0 };
   options.watch?.(() => ({ ...progress, searchRuns: budget.searchRuns }));
   const judge = (measuredFromS?: number, programs?: string) =>
     seeds.map((seed) =>
       budget.run(async (signal) => {
-        const results = await runPlain(scenario, {
-          seed,
-          teleportS,
-          programs,
-          // The check of the counts needs the figures by movement.
-          byIntersection: byIntersection || scenario.street !== undefined,
-          measuredFromS,
-          signal,
-        });
+        const { figures } = await recordPrograms(
+          scenario,
+          { intersections: [], span: undefined },
+          { seed, teleportS, programs, measuredFromS, signal },
+        );
         progress = { ...progress, judgingRuns: progress.judgingRuns + 1 };
-        return results;
+        return figures;
       }),
     );
   try {

@@ -2,6 +2,10 @@
  * Searches for a better timing with few SUMO runs. In each round, the queue model is calibrated on
  * the runs so far and proposes two candidates, and SUMO decides whether one of them takes the lead.
  * Candidates are compared on the same seed, and on further seeds if the result is close.
+ *
+ * Rejected alternative: the search of `machines/signals/timing-search`, on the flows of one run. On
+ * cologne1, cologne3 and ingolstadt7, it lowered the delay by 0, 7 and 17 %, and 30 runs of this search
+ * by 10, 17 and 31 % (SUMO 1.15, seeds 1 to 5, the same minimum greens).
  */
 
 import { SumoError } from '../../formats/sumo/io/error.ts';

@@ -5,8 +5,23 @@ import type { RunFigures } from '../drive/summary/run-figures.ts';
 
 export type JudgedRun = Pick<
   RunFigures,
-  'vehicles' | 'meanDelayS' | 'people' | 'meanPeopleDelayS' | 'teleports' | 'collisions'
+  | 'vehicles'
+  | 'meanDelayS'
+  | 'people'
+  | 'meanPeopleDelayS'
+  | 'teleports'
+  | 'collisions'
+  | 'riskCounts'
 >;
+
+/** The risks that no timing may raise, besides collisions. */
+export const LIMITED_RISKS = {
+  dilemmaDrivers: 'drivers in the dilemma zone',
+  caughtChanges: 'changes that catch a turn',
+  strandedTurns: 'stranded left turns',
+} as const;
+
+export type LimitedRisk = keyof typeof LIMITED_RISKS;
 
 /** The number of teleports that a run may have even if the existing programs have fewer. */
 const TELEPORTS_TOLERATED = 2;
@@ -41,6 +56,12 @@ export const findObjection = (
     );
     return { isLower: mean + margin < 0, isHigher: mean - margin > 0 };
   };
+  // A limit may force the timing, and its user must then see a risk before any other objection.
+  for (const [risk, name] of Object.entries(LIMITED_RISKS))
+    if (findChange(({ riskCounts }) => riskCounts?.[risk as LimitedRisk] ?? 0).isHigher)
+      return `there are more ${name} under the best candidate`;
+  if (findChange(({ collisions }) => collisions).isHigher)
+    return 'SUMO reports more collisions under the best candidate';
   if (!findChange(({ meanDelayS }) => meanDelayS).isLower)
     return 'the best candidate does not clearly lower the delay';
   if (!findChange(computeOverallDelayS).isLower)
@@ -48,7 +69,5 @@ export const findObjection = (
   const teleportsOf = (runs: readonly JudgedRun[]) => computeMean(runs.map((run) => run.teleports));
   if (teleportsOf(retimed) > Math.max(TELEPORTS_TOLERATED, teleportsOf(existing)))
     return 'more vehicles get stuck and are teleported under the best candidate';
-  if (findChange(({ collisions }) => collisions).isHigher)
-    return 'SUMO reports more collisions under the best candidate';
   return undefined;
 };

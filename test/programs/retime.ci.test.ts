@@ -62,6 +62,8 @@ describe.skipIf(!isInstalled || !hasSumo('netgenerate', process.env))('with SUMO
     const { mean = 0, margin = 0 } = summary.comparison['meanDelayS']?.changePercent ?? {};
     expect(summary).toMatchObject({ outcome: 'improved', seeds: [1, 2, 3, 4, 5], searchRuns: 3 });
     expect(mean + margin).toBeLessThan(-30);
+    expect(summary.comparison['caughtChanges']?.difference?.n).toBe(5);
+    expect(read('report.html')).toContain('Split failures');
     expect(summary.searchSeeds.filter((seed) => summary.seeds.includes(seed))).toEqual([]);
     for (const { before, after } of summary.intersections)
       for (const k of [1, 2, 4, 5]) expect(after.durationsS[k]).toBe(before.durationsS[k]);

@@ -2,7 +2,12 @@
  * A candidate replaces the existing programs only if it is clearly better and does no other harm.
  */
 import { expect, test } from 'vitest';
-import { findObjection, type JudgedRun } from '../../../studies/retime-sumo/verdict.ts';
+import { createRiskCounts } from '../../../studies/drive/summary/risk-counts.ts';
+import {
+  findObjection,
+  type JudgedRun,
+  type LimitedRisk,
+} from '../../../studies/retime-sumo/verdict.ts';
 
 const toRuns = (delaysS: number[], fields: Partial<JudgedRun> = {}): JudgedRun[] =>
   delaysS.map((meanDelayS) => ({
@@ -14,6 +19,9 @@ const toRuns = (delaysS: number[], fields: Partial<JudgedRun> = {}): JudgedRun[]
     collisions: 0,
     ...fields,
   }));
+
+const withRisk = (risk: LimitedRisk, delaysS: number[]) =>
+  toRuns(delaysS, { riskCounts: { ...createRiskCounts(), [risk]: 1 } });
 
 const EXISTING = toRuns([50, 60, 70, 80, 90]);
 const LOWER = [48, 57, 68, 77, 88];
@@ -28,6 +36,9 @@ test.each([
   ['a larger loss for pedestrians', toRuns(LOWER, { meanPeopleDelayS: 25 }), 'pedestrians'],
   ['more teleports', toRuns(LOWER, { teleports: 3 }), 'teleported'],
   ['more collisions', toRuns(LOWER, { collisions: 1 }), 'collisions'],
+  ['more drivers in the dilemma zone', withRisk('dilemmaDrivers', LOWER), 'dilemma zone'],
+  ['more caught changes', withRisk('caughtChanges', LOWER), 'catch a turn'],
+  ['more stranded turns and no gain', withRisk('strandedTurns', [50, 60, 70, 80, 90]), 'stranded'],
 ])('a candidate with %s is rejected', (_, runs, objection) => {
   expect(findObjection(EXISTING, runs)).toContain(objection);
 });
