@@ -134,7 +134,7 @@ const handlers: {
       committed: awaitsLamps,
       ended: (result) =>
         result.nodes.length === 0 && !result.unchanged
-          ? { text: 'The plan has these values the next time that it runs.' }
+          ? { text: 'the plan has these values the next time that it runs.' }
           : reportPlan(result),
     }),
 
@@ -144,11 +144,11 @@ const handlers: {
       ended: ({ obstructed }) =>
         obstructed.length === 0
           ? {
-              text: 'The old values are committed. A signal takes them up at its next safe change.',
+              text: 'the old values are committed. A signal takes them up at its next safe change.',
             }
           : {
               isDone: false,
-              text: `The old values are committed, but ${formatNames(obstructed)} cannot follow them yet.`,
+              text: `the old values are committed, but ${formatNames(obstructed)} cannot follow them yet.`,
             },
     }),
 };
