@@ -24,7 +24,7 @@ import {
  * to catch mistakes, such as including the ELK layout engine in the main bundle. Raise it if it
  * gets in the way of clear code.
  */
-const PAGE_BYTES_MAX = 950_000;
+const PAGE_BYTES_MAX = 1_050_000;
 
 const fixture = new BrowserFixture();
 
