@@ -45,8 +45,8 @@ export const convertLamps = (signal: LoggedSignal, outages: readonly Outage[]): 
   const [node = ''] = nodesOf(intersection);
   const vehiclesOf = createGroupLookup(signal, 'vehicle');
   const walksOf = createGroupLookup(signal, 'pedestrian');
-  // Without the event for don't walk, a clearance would never end.
-  const hasDontWalk = events.some(({ code }) => code === codes.DONT_WALK);
+  // A controller of another make may not log don't walk, so that a clearance would never end.
+  const hasDontWalk = range !== undefined || events.some(({ code }) => code === codes.DONT_WALK);
   const turns = listPermissiveTurns(intersection);
   const conflicts = new Map(
     intersection.groups.map(({ id }) => [id, listConflicts(intersection, id)]),

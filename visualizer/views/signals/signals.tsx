@@ -17,6 +17,8 @@ const isFiltered = defineFlagChoice('attention');
 export const SignalsPane = ({ model }: PaneProps) => {
   const frame = model.throttledFrame.value;
   if (!frame) return null;
+  if (model.source.logged)
+    return <p class="empty">Modes, orders and alarms are not read from event logs.</p>;
   const { district, t } = frame;
   const { rows, otherAlarms } = buildSignalTable(district, t);
   const abnormal = rows.filter(needsAttention);
