@@ -98,3 +98,12 @@ test('a node refuses a long period, and more transfers than its limit until they
   await town.advance(TRANSFER_IDLE_MS_MAX);
   expect(await fetch()).toBe('abc');
 });
+
+test('a transfer goes on after a long pause of its client', async () => {
+  const { town, node, sizes } = await start(async () => ({ text: 'abc' }));
+  for (const offset of [0, 1]) {
+    node.askForEventLog('n1', { ...PERIOD, ticket: 1, offset, charsMax: 1 });
+    await town.advance(TRANSFER_IDLE_MS_MAX + 1_000);
+  }
+  expect(sizes).toEqual([1, 1]);
+});

@@ -16,7 +16,7 @@ import type { NodeWiring } from './node-wiring.ts';
 
 /** Maximum number of excerpts that are being prepared or fetched. */
 export const TRANSFERS_MAX = 4;
-/** An excerpt is discarded if nobody has asked for it for this long. */
+/** An excerpt gives way to others if nobody has asked for it for this long. */
 export const TRANSFER_IDLE_MS_MAX = 15_000;
 
 type Ask = InboundMessageOf<'node.fetchLog'>;
@@ -79,7 +79,7 @@ export const serveEventLog = (
     const ask = emitted as BusEvent;
     if (ask.type !== 'node.fetchLog') return;
     for (const [key, { askedAtMs }] of transfers)
-      if (clock.now() - askedAtMs > TRANSFER_IDLE_MS_MAX) discard(key);
+      if (key !== keyOf(ask) && clock.now() - askedAtMs > TRANSFER_IDLE_MS_MAX) discard(key);
     const transfer = transfers.get(keyOf(ask)) ?? begin(ask);
     if (typeof transfer === 'string') return respond(ask, { problem: transfer });
     transfer.askedAtMs = clock.now();

@@ -139,7 +139,8 @@ export const testEvidenceTasks = (room: ControlRoom): void => {
       address.searchParams.set('report', formatLocalTime(findYesterdayMs()).slice(0, 10));
       await measure('a week', async () => {
         await page.goto(address.href);
-        await page.getByText(/Hours with data/).waitFor({ timeout: 800_000 });
+        const report = await page.locator('.report-page').innerText({ timeout: 800_000 });
+        expect(report).toContain('Hours with data');
       });
       await room.network.limit('n2', undefined);
     });
