@@ -60,7 +60,7 @@ export const assessConditions = (situation: Situation, at: number): Conditions =
     keepsTimetable: !!plannedProgramOf(intersection, plan),
     keepsActuation: keepsExistingActuation(intersection, plan),
     runsFree: !!own?.free,
-    cycle: findCycleReason(intersection, own),
+    cycle: findCycleReason(intersection, own, situation.expected?.undetected),
   };
 };
 

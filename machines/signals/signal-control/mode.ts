@@ -57,7 +57,8 @@ const canAdapt = (now: Conditions): boolean => now.control === 'adaptive' && can
 
 const isExternal = (now: Conditions): boolean => canAdapt(now) && now.detection === 'external';
 
-const needsCycle = (now: Conditions): boolean => canAdapt(now) && now.cycle === 'fastRoad';
+const needsCycle = (now: Conditions): boolean =>
+  canAdapt(now) && (now.cycle === 'fastRoad' || now.cycle === 'undetectedLane');
 
 const wantsCoordination = ({ control, runsFree }: Conditions): boolean =>
   control === 'coordinated' && !runsFree;

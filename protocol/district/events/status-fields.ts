@@ -40,7 +40,7 @@ export const statusFields = {
   cycle: statusField({
     schema: nameSchema,
     description:
-      'Under adaptive control, why the signal keeps its plan’s cycle (`fastRoad`), or plans its own greens (`slowStreet`, `freePlan`, `pedestrianPriority` or `uncoordinated`).',
+      'Under adaptive control, why the signal keeps its plan’s cycle (`fastRoad` or `undetectedLane`), or plans its own greens (`slowStreet`, `freePlan`, `pedestrianPriority` or `uncoordinated`).',
     title: 'Adaptive control',
     format: describeCycleReason,
     isUnusual: () => false,

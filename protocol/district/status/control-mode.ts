@@ -35,6 +35,7 @@ export type ModeReason = keyof typeof MODE_REASONS;
 /** Whether adaptive control keeps the plan's cycle, and why. */
 const CYCLE_REASONS = {
   fastRoad: 'keeps the plan’s cycle (fast road)',
+  undetectedLane: 'keeps the plan’s cycle (a lane of the main street has no working sensor)',
   slowStreet: 'plans its own greens (no fast road)',
   freePlan: 'plans its own greens (runs free under the plan)',
   pedestrianPriority: 'plans its own greens (pedestrians have priority)',

@@ -42,15 +42,24 @@ import type { GreenTimers } from './window-choice.ts';
 
 type Coordination = Pick<IntersectionPlan, 'coordinated' | 'free'> | undefined;
 
-/** Returns why adaptive control keeps the cycle of a plan (`fastRoad`), or why it runs the planner. */
-export const findCycleReason = (intersection: Intersection, plan: Coordination): CycleReason => {
-  if (fastMovementsOf(intersection).length === 0) return 'slowStreet';
+/**
+ * Returns why adaptive control keeps the cycle of a plan, or why it runs the planner. The planner would
+ * give little more than its minimum green to a main street that is among the `undetected` groups.
+ */
+export const findCycleReason = (
+  intersection: Intersection,
+  plan: Coordination,
+  undetected: readonly string[] = [],
+): CycleReason => {
+  const isFast = fastMovementsOf(intersection).length > 0;
+  if (!isFast && !plan?.coordinated?.some((id) => undetected.includes(id))) return 'slowStreet';
   if (plan?.free) return 'freePlan';
   if (intersection.pedestrianPriority) return 'pedestrianPriority';
-  return plan?.coordinated ? 'fastRoad' : 'uncoordinated';
+  if (!plan?.coordinated) return 'uncoordinated';
+  return isFast ? 'fastRoad' : 'undetectedLane';
 };
 
-/** True if adaptive control follows the cycle and the offset of the intersection's part of a plan. */
+/** True if adaptive control follows the cycle and the offset of a plan, whatever the sensors. */
 export const keepsPlanCycle = (intersection: Intersection, plan: Coordination): boolean =>
   findCycleReason(intersection, plan) === 'fastRoad';
 

@@ -80,6 +80,11 @@ test.each<[string, Intersection]>([
   expect([listMainEndsS(result), result.mode.cycle]).toEqual([YIELD_POINTS_S, 'fastRoad']);
 });
 
+test('a slow main street without a working detector keeps the cycle', () => {
+  const result = run(() => ({ undetected: ['2'] }), { intersection: adaptive({ 2: UNLIMITED }) });
+  expect([listMainEndsS(result), result.mode.cycle]).toEqual([YIELD_POINTS_S, 'undetectedLane']);
+});
+
 const { coordinated: _, ...pretimed } = plan;
 
 test.each<[string, Options]>([
