@@ -20,7 +20,7 @@ import { type ControlRoom, POLLING } from './control-room.ts';
 import { listCommands } from './operator-steps.ts';
 
 const MINUTE_MS = 60_000;
-/** With so many detectors, the log grows by about 2.4 MB a day. */
+/** With so many detectors, the log grows by about 3 MB a day. */
 const CHANNELS = 10;
 
 /** Gives a cabinet a past, as the rotated files of its log. */
