@@ -37,6 +37,7 @@ const WRITERS = {
     'platform/durable-file.ts',
     'platform/local-socket.ts',
     'runtime/district/expected-sensors.ts',
+    'runtime/district/store/alarm-file.ts',
     'runtime/io/disk-job.ts',
     'runtime/district/lamp-driver/bulb-records.ts',
     'runtime/store/',

@@ -26,8 +26,8 @@ const SCALED_KEYS = [
 ] as const satisfies readonly (keyof Timing)[];
 
 /**
- * Returns the district with slow heartbeats and no fallback cycle. A district with a shared intersection is returned
- * unchanged, because its right-of-way leases depend on the cluster timing.
+ * Returns the district with slow heartbeats and no fallback cycle. A district with a shared
+ * intersection is returned unchanged, because its right-of-way leases depend on the cluster timing.
  */
 export const withStudyTiming = (district: District): District => {
   if (district.intersections.some(({ nodes }) => nodes !== undefined)) return district;

@@ -85,6 +85,7 @@ const usual = {
           splits: [{ stage: 'x', splitS: 1 }],
         },
       ],
+      adjusted: ['x'],
     },
   },
 };
@@ -121,7 +122,17 @@ const events = {
   'timekeeper.synced, isOwn false': { ...usual['timekeeper.synced'], isOwn: false },
   'timekeeper.synced, term 2': { ...usual['timekeeper.synced'], term: 2 },
   'timetable.selected, plan x': {
-    ...usual['timetable.selected'], plan: { id: 'x', cycleS: 6, intersections: [] },
+    ...usual['timetable.selected'],
+    plan: {
+      id: 'x', cycleS: 6,
+      intersections: [
+        {
+          id: 'x', cycleS: 6, free: true, coordinated: ['x'], fixedForceOffs: ['x'], offsetS: 1,
+          splits: [{ stage: 'x', splitS: 1 }],
+        },
+      ],
+      adjusted: [],
+    },
   },
 };
 
@@ -141,8 +152,12 @@ given('a node', `
     allowsGreen = false
   timetable.selected → stays
     plan = {id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated: [x],
-      fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}]}; isStale = true
-  timetable.selected, plan x → stays; plan = {id: x, cycleS: 6, intersections: []}; isStale = true
+      fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}], adjusted: [x]}; isStale =
+      true
+  timetable.selected, plan x → stays
+    plan = {id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated: [x],
+      fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}], adjusted: []}; isStale =
+      true
   timebase.changed → stays; offsetMs = 0; isStale = true; midnightMs = 0; hasTimeBase = true
   timebase.changed, source carried → stays
     offsetMs = 0; isStale = true; midnightMs = 0; hasTimeBase = true
@@ -201,7 +216,10 @@ given('a node; description.checked', `
   description.checked, allowsGreen false → enabled.withdrawn
     says fallback.requested
     allowsGreen = false
-  timetable.selected, plan x → stays; plan = {id: x, cycleS: 6, intersections: []}; isStale = true
+  timetable.selected, plan x → stays
+    plan = {id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated: [x],
+      fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}], adjusted: []}; isStale =
+      true
   timebase.changed, source carried → stays
     offsetMs = 0; isStale = true; midnightMs = 0; hasTimeBase = true
   timebase.changed, local 0 0 → stays
@@ -243,7 +261,10 @@ given('a node; description.checked, allowsGreen false', `
   in enabled.withdrawn
   description.checked → enabled.waiting; allowsGreen = true
   description.checked, allowsGreen false → stays
-  timetable.selected, plan x → stays; plan = {id: x, cycleS: 6, intersections: []}; isStale = true
+  timetable.selected, plan x → stays
+    plan = {id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated: [x],
+      fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}], adjusted: []}; isStale =
+      true
   timebase.changed, source carried → stays
     offsetMs = 0; isStale = true; midnightMs = 0; hasTimeBase = true
   timebase.changed, local 0 0 → stays
@@ -280,7 +301,7 @@ given('a node; description.checked, allowsGreen false', `
 given('a node; timetable.selected', `
   in enabled.unsettled
   timetable.selected → stays
-  timetable.selected, plan x → stays; plan.intersections = []
+  timetable.selected, plan x → stays; plan.adjusted = []
   timebase.changed → stays; offsetMs = 0; midnightMs = 0; hasTimeBase = true
   timebase.changed, no midnightMs → stays; offsetMs = 0; hasTimeBase = true
   timekeeper.synced → stays; offsetMs = 0
@@ -291,12 +312,6 @@ given('a node; timebase.changed', `
   timebase.changed → stays
   timebase.changed, midnightMs 1 → stays; midnightMs = 1
   timekeeper.synced → stays
-`);
-
-given('a node; timebase.changed, no offsetMs', `
-  in enabled.unsettled
-  timebase.changed → stays; offsetMs = 0; isStale = true
-  timebase.changed, midnightMs 1 → stays; offsetMs = 0; isStale = true; midnightMs = 1
 `);
 
 given('a node; description.checked; timetable.selected', `
@@ -310,7 +325,10 @@ given('a node; description.checked; timetable.selected', `
 given('a node; description.checked; orders.changed, orders x flash', `
   in enabled.withdrawn
   description.checked, allowsGreen false → stays; allowsGreen = false
-  timetable.selected, plan x → stays; plan = {id: x, cycleS: 6, intersections: []}; isStale = true
+  timetable.selected, plan x → stays
+    plan = {id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated: [x],
+      fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}], adjusted: []}; isStale =
+      true
   timebase.changed, source carried → stays
     offsetMs = 0; isStale = true; midnightMs = 0; hasTimeBase = true
   timebase.changed, local 0 0 → stays
@@ -352,10 +370,11 @@ given('a node; description.checked; lamps.ready', `
   timetable.selected → stays
     says fallback.requested of 403 characters, digest e5d3fe97a12f06ce
     plan = {id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated: [x],
-      fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}]}
+      fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}], adjusted: [x]}
   timetable.selected, plan x → stays
     says fallback.requested of 403 characters, digest e5d3fe97a12f06ce
-    plan = {id: x, cycleS: 6, intersections: []}
+    plan = {id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated: [x],
+      fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}], adjusted: []}
   timebase.changed → stays
     says fallback.requested of 416 characters, digest 157732d3295080f6
     offsetMs = 0; midnightMs = 0; hasTimeBase = true
@@ -448,16 +467,6 @@ given('a node; description.checked; timebase.changed; lamps.ready', `
   timekeeper.synced, boundMs 1 → stays
   timekeeper.synced, term 2 → stays
   timekeeper.synced, isOwn false → stays
-`);
-
-given('a node; description.checked; timebase.changed, no offsetMs; lamps.ready', `
-  in enabled.armed.takingOver
-  timebase.changed → stays
-    says fallback.requested of 416 characters, digest 157732d3295080f6
-    offsetMs = 0
-  timebase.changed, midnightMs 1 → stays
-    says fallback.requested of 416 characters, digest 157732d3295080f6
-    offsetMs = 0; midnightMs = 1
 `);
 
 given('a node; description.checked; lamps.ready; phases.changed', `

@@ -129,8 +129,8 @@ const usual = {
   'orders.changed': { type: 'orders.changed', orders: [] },
   'phases.ask': {
     type: 'phases.ask', from: 'a', group: 'g', incarnation: 1, bytes: 100,
-    reply: { host: '127.0.0.1', port: 7000 }, forMs: 5000, alarmChanges: true, stateFrom: 'x',
-    omitsHistory: true,
+    reply: { host: '127.0.0.1', port: 7000 }, forMs: 5000, alarmChanges: true, alarmHistory: true,
+    stateFrom: 'x', omitsHistory: true,
   },
   'replica.committed': {
     type: 'replica.committed', index: 3, term: 1,
@@ -272,18 +272,24 @@ const events = {
   'orders.changed, orders x flash': {
     ...usual['orders.changed'], orders: [{ intersection: 'x', order: 'flash' }],
   },
+  'orders.changed, orders x flash x stage Q': {
+    ...usual['orders.changed'],
+    orders: [{ intersection: 'x', order: 'flash' }, { intersection: 'x', order: 'stage', of: 'Q' }],
+  },
   'orders.changed, orders x stage Q': {
     ...usual['orders.changed'], orders: [{ intersection: 'x', order: 'stage', of: 'Q' }],
   },
   'phases.ask, alarmChanges false': { ...usual['phases.ask'], alarmChanges: false },
+  'phases.ask, alarmHistory false': { ...usual['phases.ask'], alarmHistory: false },
   'phases.ask, from c': { ...usual['phases.ask'], from: 'c' },
-  'phases.ask, no alarmChanges, forMs 60000, no omitsHistory, n': {
+  'phases.ask, no alarmChanges, no alarmHistory, forMs 60000, n': {
     type: 'phases.ask', reply: { host: '127.0.0.1', port: 7000 }, forMs: 60000, from: 'a',
     group: 'g', incarnation: 1, bytes: 100,
   },
   'phases.ask, no stateFrom': {
     type: 'phases.ask', from: 'a', group: 'g', incarnation: 1, bytes: 100,
-    reply: { host: '127.0.0.1', port: 7000 }, forMs: 5000, alarmChanges: true, omitsHistory: true,
+    reply: { host: '127.0.0.1', port: 7000 }, forMs: 5000, alarmChanges: true, alarmHistory: true,
+    omitsHistory: true,
   },
   'phases.ask, omitsHistory false': { ...usual['phases.ask'], omitsHistory: false },
   'replica.committed, command preempt.call fire, index 5': {
@@ -628,6 +634,10 @@ given('a node; lamps.ready; wait', `
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: free, reason: startUp}}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 5600}]
+  phases.ask, alarmHistory false → stays
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: asked, mode: free, reason: startUp}}
+    subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 5600}]
   phases.ask, no stateFrom → stays
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: free, reason: startUp}}
@@ -771,6 +781,10 @@ given('a node with a fallback cycle; lamps.ready; wait', `
       moment: asked, mode: free, reason: startUp}}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 5600}]
   phases.ask, alarmChanges false → stays
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: asked, mode: free, reason: startUp}}
+    subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 5600}]
+  phases.ask, alarmHistory false → stays
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: free, reason: startUp}}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 5600}]
@@ -1041,6 +1055,10 @@ given('a node; lamps.ready; wait; lamps.shown; wait', `
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: free, reason: noSensors, stage: P}}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 10800}]
+  phases.ask, alarmHistory false → stays
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: asked, mode: free, reason: noSensors, stage: P}}
+    subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 10800}]
   phases.ask, no stateFrom → stays
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: free, reason: noSensors, stage: P}}
@@ -1229,6 +1247,10 @@ given('a node; lamps.ready; wait; lamps.shown; wait; arrivals.expected', `
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: adaptive, stage: P}}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 10800}]
+  phases.ask, alarmHistory false → stays
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: asked, mode: adaptive, stage: P}}
+    subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 10800}]
   phases.ask, no stateFrom → stays
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: adaptive, stage: P}}
@@ -1325,6 +1347,10 @@ given('a node; lamps.ready; wait; lamps.shown; wait × 2', `
       moment: asked, mode: free, reason: noSensors, stage: P}}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 21800}]
   phases.ask, alarmChanges false → stays
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: asked, mode: free, reason: noSensors, stage: P}}
+    subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 21800}]
+  phases.ask, alarmHistory false → stays
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: free, reason: noSensors, stage: P}}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 21800}]
@@ -1529,7 +1555,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       group: q, rank: 100, fromMs: 5800, untilMs: 25800, adjustedGreenStartMs: 5800}]
 `);
 
-given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; phases.ask, no alarmChanges, forMs 60000, no omitsHistory, n', `
+given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; phases.ask, no alarmChanges, no alarmHistory, forMs 60000, n', `
   in green.undecided
   replica.committed, command preempt.call fire, index 5 → stays
     says clock.wake {id: phases:call, atMs: 5800}
@@ -1631,6 +1657,10 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       moment: asked, mode: preempted, reason: preemption, stage: P}}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 10800}]
   phases.ask, alarmChanges false → stays
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: asked, mode: preempted, reason: preemption, stage: P}}
+    subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 10800}]
+  phases.ask, alarmHistory false → stays
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: preempted, reason: preemption, stage: P}}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 10800}]
@@ -1843,7 +1873,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   wait → stays; says clock.wake {id: phases:call, atMs: 25800}
 `);
 
-given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; phases.ask, no alarmChanges, forMs 60000, no omitsHistory, n; replica.committed, command preempt.call fire, index 5', `
+given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; phases.ask, no alarmChanges, no alarmHistory, forMs 60000, n; replica.committed, command preempt.call fire, index 5', `
   in green.undecided
   wait → green.held
     says mode.changed {mode: preempted, reason: preemption}
@@ -1957,6 +1987,10 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: adaptive, stage: P}}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 15900}]
+  phases.ask, alarmHistory false → stays
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: asked, mode: adaptive, stage: P}}
+    subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 15900}]
   phases.ask, no stateFrom → stays
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: adaptive, stage: P}}
@@ -2047,7 +2081,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       23600, hold: {rule: fixedTime, setsEnd: true}}; startedMs = 11600
 `);
 
-given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; phases.ask, no alarmChanges, forMs 60000, no omitsHistory, n; replica.committed, command preempt.call fire, index 5; wait', `
+given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; phases.ask, no alarmChanges, no alarmHistory, forMs 60000, n; replica.committed, command preempt.call fire, index 5; wait', `
   in green.held
   lamps.lost → dark
     says mode.changed {mode: free, reason: lampDriverLost}
@@ -2293,7 +2327,16 @@ given('a node; lamps.ready, no canOverride; lamps.input, group p, no isInternal'
     calls = []; lampControl = lost; mode.report.reason = lampDriverLost
 `);
 
-given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; phases.ask, no alarmChanges, forMs 60000, no omitsHistory, n; replica.committed, command preempt.call fire, index 5; wait; stall 1000; replica.committed, command preempt.call fire, index 5', `
+given('a node; lamps.ready, no canOverride; orders.changed, orders x flash; wait; orders.changed, orders x flash x stage Q', `
+  in ordered
+  orders.changed, orders x stage Q → startUp.waiting
+    says mode.changed {mode: free, reason: startUp}
+    says clock.wake {id: phases:start, atMs: 1200}
+    mode.report.mode = free; mode.report.reason = startUp; orders = [{intersection: x, order: stage,
+      of: Q}]
+`);
+
+given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; phases.ask, no alarmChanges, no alarmHistory, forMs 60000, n; replica.committed, command preempt.call fire, index 5; wait; stall 1000; replica.committed, command preempt.call fire, index 5', `
   in green.held
   wait → stays
     says clock.wake {id: phases:call, atMs: 36800}

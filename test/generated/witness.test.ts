@@ -47,8 +47,8 @@ const usual = {
   'mode.changed': { type: 'mode.changed', mode: 'flash', reason: 'override' },
   'phases.ask': {
     type: 'phases.ask', from: 'a', group: 'g', incarnation: 1, bytes: 100,
-    reply: { host: '127.0.0.1', port: 7000 }, forMs: 5000, alarmChanges: true, stateFrom: 'x',
-    omitsHistory: true,
+    reply: { host: '127.0.0.1', port: 7000 }, forMs: 5000, alarmChanges: true, alarmHistory: true,
+    stateFrom: 'x', omitsHistory: true,
   },
   'replica.committed': {
     type: 'replica.committed', index: 4, term: 1,
@@ -69,11 +69,13 @@ const events = {
   'clock.due, atMs 0': { ...usual['clock.due'], atMs: 0 },
   'lamps.shown, lamps red red': { ...usual['lamps.shown'], lamps: { p: 'red', q: 'red' } },
   'phases.ask, alarmChanges false': { ...usual['phases.ask'], alarmChanges: false },
+  'phases.ask, alarmHistory false': { ...usual['phases.ask'], alarmHistory: false },
   'phases.ask, forMs 0': { ...usual['phases.ask'], forMs: 0 },
   'phases.ask, from c': { ...usual['phases.ask'], from: 'c' },
   'phases.ask, no stateFrom': {
     type: 'phases.ask', from: 'a', group: 'g', incarnation: 1, bytes: 100,
-    reply: { host: '127.0.0.1', port: 7000 }, forMs: 5000, alarmChanges: true, omitsHistory: true,
+    reply: { host: '127.0.0.1', port: 7000 }, forMs: 5000, alarmChanges: true, alarmHistory: true,
+    omitsHistory: true,
   },
   'phases.ask, omitsHistory false': { ...usual['phases.ask'], omitsHistory: false },
   'replica.committed, command preempt.call fire, index 5': {
@@ -131,6 +133,7 @@ given('a node with an unshared intersection', `
   phases.ask, from c → stays
   phases.ask, forMs 0 → stays
   phases.ask, alarmChanges false → stays
+  phases.ask, alarmHistory false → stays
   phases.ask, no stateFrom → stays
   phases.ask, omitsHistory false → stays
   clock.due → stays

@@ -24,8 +24,10 @@ export const createCallEvents = ({ intersection, numbers }: RecordingContext): L
   let lamps: Lamps = {};
   let activeCalls: ReadonlySet<string> = new Set();
 
-  /** For each signal group with loops: whether one of them was occupied since its last green began. */
-  const isActuated = new Map<string, boolean>();
+  /** The signal groups whose advance loops a vehicle has passed since their last green began. */
+  const approached = new Set<string>();
+  /** For each signal group with loops: whether they allow that a vehicle is at its stop line. */
+  const isDetected = new Map<string, boolean>();
 
   const updateCalls = (current: ReadonlySet<string>, at: number): CabinetEvent[] => {
     const event = (code: number) => (group: string) => {
@@ -52,20 +54,21 @@ export const createCallEvents = ({ intersection, numbers }: RecordingContext): L
     handle: (fact, at) => {
       switch (fact.type) {
         case 'sensors.read':
+          isDetected.clear();
           for (const reading of fact.readings) {
             if (reading.kind !== 'loop') continue;
-            for (const group of reading.groups)
-              isActuated.set(
-                group,
-                isActuated.get(group) || reading.occupancy + reading.passed > 0,
-              );
+            const isOn = reading.occupancy + reading.passed > 0;
+            for (const group of reading.groups) {
+              if (isOn && reading.place === 'advance') approached.add(group);
+              isDetected.set(group, isDetected.get(group) || isOn || approached.has(group));
+            }
           }
           return [];
         case 'lamps.shown': {
           const before = lamps;
           lamps = toPhaseLamps(fact.lamps);
-          for (const group of isActuated.keys())
-            if (isGreen(lamps[group]) && !isGreen(before[group])) isActuated.delete(group);
+          for (const group of approached)
+            if (isGreen(lamps[group]) && !isGreen(before[group])) approached.delete(group);
           return updateCalls(
             new Set([...activeCalls].filter((group) => !isGreen(lamps[group]))),
             at,
@@ -89,7 +92,11 @@ export const createCallEvents = ({ intersection, numbers }: RecordingContext): L
           );
           return updateCalls(
             new Set(
-              waiting.filter((group) => vehicles.has(group) && isActuated.get(group) !== false),
+              waiting.filter(
+                (group) =>
+                  vehicles.has(group) &&
+                  (activeCalls.has(group) || isDetected.get(group) !== false),
+              ),
             ),
             at,
           );

@@ -4,7 +4,7 @@ import { keepsPlanCycle } from '../../../machines/signals/signal-control/actuate
 import { mod, roundToMs } from '../../../protocol/arithmetic.ts';
 import { planOf } from '../../../protocol/district/log/free-plans.ts';
 import { cycleTimingOf, NO_CYCLE, type Plan, runsFree } from '../../../protocol/district/plan.ts';
-import { greenGroupsOf } from '../../../protocol/district/queries.ts';
+import { followsPlan, greenGroupsOf } from '../../../protocol/district/queries.ts';
 import {
   ADDITIONAL_CYCLE_LENGTH,
   CYCLE_LENGTH_CHANGE,
@@ -69,9 +69,9 @@ export const createPlanEvents = ({
    */
   const last = new Map([[ADDITIONAL_CYCLE_LENGTH, 0]]);
 
-  /** The first green after a start names no plan, because the start-up sequence has chosen it. */
-  let isStarting = false;
-  const followsPlan = (mode: string): boolean => {
+  /** A green names no plan if the start-up sequence or the waiting limit has chosen it. */
+  const runsPlan = (mode: string): boolean => {
+    if (!followsPlan(intersection)) return false;
     const own = adopted?.intersections.find(({ id }) => id === intersection.id);
     return mode === 'adaptive'
       ? keepsPlanCycle(intersection, own)
@@ -96,11 +96,9 @@ export const createPlanEvents = ({
       if (fact.type === 'replica.committed' && fact.command.kind === 'plan.adopt') {
         adopted = planOf(fact.command);
       }
-      if (fact.type === 'lamps.ready') isStarting = true;
       // A preemption interrupts the plan but does not end it.
       if (fact.type !== 'phases.changed' || fact.mode === 'preempted') return [];
-      const id = fact.plan ?? (isStarting && followsPlan(fact.mode) ? adopted?.id : null) ?? null;
-      isStarting = false;
+      const id = fact.plan ?? (runsPlan(fact.mode) ? adopted?.id : null) ?? null;
       const isEdited = adopted?.id === id && adopted !== described;
       if (id === activePlanId && !isEdited) return [];
       [activePlanId, described] = [id, adopted];

@@ -16,7 +16,6 @@ import type { ImportedDistrict, Warning } from '../../import/imported-district.t
 import { isStreetMap } from '../../import/map-format.ts';
 import { readControllers } from '../utdf/controller-reader.ts';
 import { listingAllDefects } from '../utdf/defects.ts';
-import { readUnits } from '../utdf/streets.ts';
 import { isUtdf, readTables, SynchroError, type Tables } from '../utdf/tables.ts';
 import { createEmptyFileError } from '../utdf/utdf-decoding.ts';
 import { readUtdfText } from '../utdf/utdf-text.ts';
@@ -91,7 +90,6 @@ export const importSynchro = async (
   const district = {
     ...imported.district,
     ...(timeZone !== undefined && { timeZone }),
-    ...(readUnits(first.tables, () => {}).lengthM !== 1 && { lengthUnit: 'ft' as const }),
     ...(timetable && { timetable }),
   };
   onProgress?.('validating the district');

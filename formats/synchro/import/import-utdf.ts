@@ -20,7 +20,7 @@ import { readControllers } from '../utdf/controller-reader.ts';
 import { createRefusal, listingAllDefects } from '../utdf/defects.ts';
 import { findGreenConflicts } from '../utdf/green-conflicts.ts';
 import { formatMovement } from '../utdf/movements.ts';
-import { readStreets, type Streets } from '../utdf/streets.ts';
+import { readStreets, readUnits, type Streets } from '../utdf/streets.ts';
 import { readTables, SynchroError, type Tables } from '../utdf/tables.ts';
 import { findUnreadColumns } from '../utdf/unread-columns.ts';
 import { assignDetectors } from './detector-assignments.ts';
@@ -88,7 +88,8 @@ export const importFileTables = (tables: Tables, options: UtdfOptions): Imported
       unread.map(({ message }) => message),
     );
   }
-  return { ...imported, warnings: [...unread, ...warnings] };
+  const unit = readUnits(tables, () => {}).lengthM !== 1 && { lengthUnit: 'ft' as const };
+  return { ...imported, district: { ...district, ...unit }, warnings: [...unread, ...warnings] };
 };
 
 /** Converts tables in which `plan` is already selected. */

@@ -226,6 +226,14 @@ export const phases: EventDomain = {
     // An operator requests a stage while none is running.
     [stageOrdered],
     [lampsReady, stageOrdered],
+    // An operator requests a stage while the lamps flash, and ends the flash.
+    [
+      lampsReady,
+      receive(ordersChanged({ order: 'flash' })),
+      wait,
+      receive(ordersChanged({ order: 'flash' }, { order: 'stage', of: 'Q' })),
+      stageOrdered,
+    ],
     // A preemption call is repeated while its green is held.
     [
       ...firstGreen,

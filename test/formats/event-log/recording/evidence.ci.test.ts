@@ -69,9 +69,9 @@ const runSignal = async (seed: number) => {
   const random = createRandom(seed, 'evidence');
   const isCoordinated = seed % 2 === 1;
   const file = importSignal(random, isCoordinated);
-  // The import states `coordinated` or `actuated`. Every third signal gets the default instead.
+  // The import states `coordinated` or `actuated`. Half of the coordinated signals get the default.
   const intersections = file.intersections.map((one) =>
-    seed % 3 === 0 ? { ...one, control: 'adaptive' as const } : one,
+    seed % 4 === 3 ? { ...one, control: 'adaptive' as const } : one,
   );
   const district = withDefaults({ ...file, intersections });
   const [intersection] = district.intersections;
