@@ -34,8 +34,7 @@ export const phases = {
     'No test case receives an estimate while only a priority call rules out sensor control.': [
       'isSensorControlled: without !activePriority(context.calls, event.at)',
     ],
-    'No test case requests a stage while the lamps flash under an operator override.': [
-      'ordered orders.changed: action updateCalls removed',
+    'No test case requests a stage in the event that ends an operator’s flash.': [
       'ordered orders.changed: action updateCalls removed (2)',
     ],
     'No test case fires a timer of another machine while the lamps flash under an operator override.':
