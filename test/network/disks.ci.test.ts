@@ -5,7 +5,9 @@
  */
 import { cpSync, readdirSync, rmSync, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { expect } from 'vitest';
+import { lan } from '../../protocol/cluster/timing.ts';
 import { machineMs } from './lamp-record.ts';
 import { scenarios } from './scenarios.ts';
 
@@ -15,6 +17,8 @@ scenarios('disk failures', ['shared', 'own'], ({ scenario }) => {
     const [node = ''] = testbed.others(testbed.leader);
     testbed.expectLampsOf(testbed.others(node));
     cluster.signal(node, 'SIGSTOP');
+    // After a shorter pause, the first instance would still count as the established one.
+    const hasLostContact = setTimeout(1.5 * lan().heartbeatTimeoutMs);
     const former = cluster.detachProcess(node);
     const refused = cluster.start(node);
     expect(await refused.ended()).toBe(2);
@@ -27,6 +31,7 @@ scenarios('disk failures', ['shared', 'own'], ({ scenario }) => {
       cluster.nodes,
       sinceMs,
     );
+    await hasLostContact;
     former.signal('SIGCONT');
     expect(await former.ended()).toBe(3);
     await testbed.heal('… and first instance resumed');
