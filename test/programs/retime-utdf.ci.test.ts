@@ -68,7 +68,7 @@ test.runIf(hasSumo('sumo', process.env))(
     expect(verified.read('UTDF.csv')).toBe(readFileSync(file, 'utf8'));
     for (const name of ['district.json', 'analysis.csv'])
       expect(verified.read(name)).toBe(existing.read(name));
-    expect(verified.read('controller-sheet.csv')).toContain('has more delay in SUMO');
+    expect(verified.read('controller-sheet.csv')).toContain('has more delay or risk in SUMO');
     expect(verified.read('report.html')).toContain('so the existing timing is kept');
   },
 );

@@ -88,8 +88,7 @@ export const importFileTables = (tables: Tables, options: UtdfOptions): Imported
       unread.map(({ message }) => message),
     );
   }
-  const unit = readUnits(tables, () => {}).lengthM !== 1 && { lengthUnit: 'ft' as const };
-  return { ...imported, district: { ...district, ...unit }, warnings: [...unread, ...warnings] };
+  return { ...imported, warnings: [...unread, ...warnings] };
 };
 
 /** Converts tables in which `plan` is already selected. */
@@ -147,7 +146,8 @@ export const importTables = (
       imported.flatMap(({ parts }) => parts[k] ?? []),
     ),
   );
-  const district = { ...buildImportedDistrict(named, { intersections, links }), plans };
+  const unit = readUnits(tables, () => {}).lengthM !== 1 && { lengthUnit: 'ft' as const };
+  const district = { ...buildImportedDistrict(named, { intersections, links }), plans, ...unit };
   const detectorLengths = imported.flatMap(({ id, lanes }) =>
     listDetectorLengths(tables, lanes).map((one) => ({ intersection: id, ...one })),
   );
