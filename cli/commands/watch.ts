@@ -114,6 +114,10 @@ export const watchCommand: ClusterCommand = new ClusterCommand('watch')
         needsHistory: true,
         write,
         stopped,
+        onContactChange: (problem) => {
+          log(`${problem ?? 'The district responds again'}.`);
+          stream.setContactProblem(problem);
+        },
         onJoined: (observer) => service.resolve(createDistrictService({ district, observer })),
       });
     } finally {

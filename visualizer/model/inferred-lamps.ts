@@ -2,13 +2,14 @@
  * Determines the lamp states of an intersection. If no lamp driver's journal is available, as with
  * `greenwave watch`, the states are inferred from the node's forecast or, without one, from its
  * stage. Signal groups that are not green are shown as red, because amber and red clearance
- * intervals cannot be inferred. During a flash override or a latch, the lamps follow the settings in
- * the district file. During a dark override, all lamps are off.
+ * intervals cannot be inferred. An observer reports the modes flash and dark only while the lamps
+ * show them. Flash and a latch are drawn from the settings in the district file.
  */
 
-import type { Lamp, Lamps } from '../../protocol/cabinet/lamp.ts';
+import { isFlashing, type Lamp, type Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { latchFlashOf, orderedFlashOf } from '../../protocol/district/flash-displays.ts';
+import { isCycling } from '../../protocol/district/journal/activity-lines.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import { type DistrictView, listLatched } from './district-view.ts';
 
@@ -30,6 +31,10 @@ export const resolveLamps = (district: DistrictView, intersection: Intersection)
     const shown = others.length === 0 ? latchFlashOf(intersection) : undefined;
     return { lamps: shown, isInferred: shown !== undefined };
   }
+  const hasLostDriver = district.alarms.some(
+    ({ alarm, about }) => alarm === 'lampsLost' && about === intersection.id,
+  );
+  if (hasLostDriver) return { lamps: undefined, isInferred: false };
   if (others.length === 0 && (mode === 'flash' || mode === 'dark')) {
     return { lamps: computeOverrideLamps(intersection, mode), isInferred: true };
   }
@@ -57,6 +62,14 @@ export const resolveLamps = (district: DistrictView, intersection: Intersection)
   };
   const inferred = intersection.groups.map(({ id }) => [id, lampOf(id)] as const);
   return { lamps: Object.fromEntries(inferred), isInferred: true };
+};
+
+/** Returns undefined for lamps that cycle. */
+export const describeStoppedLamps = (lamps: Lamps): 'unknown' | 'flash' | 'dark' | undefined => {
+  if (isCycling(lamps)) return undefined;
+  const shown = Object.values(lamps);
+  if (shown.length === 0) return 'unknown';
+  return shown.some(isFlashing) ? 'flash' : 'dark';
 };
 
 const computeOverrideLamps = (intersection: Intersection, mode: 'flash' | 'dark'): Lamps =>

@@ -34,6 +34,8 @@ export type ServerMessage =
       /** The number of retained lines, which follow in `backlog` messages. */
       readonly backlogCount: number;
     }
+  /** With a `problem`, the server receives no current reports. The message follows `began`. */
+  | { readonly kind: 'contact'; readonly problem: string | undefined }
   /** New `lines` may arrive between two batches of the `backlog`, which precedes them all. */
   | { readonly kind: 'backlog' | 'lines'; readonly lines: readonly JournalLine[] }
   | { readonly kind: 'acted'; readonly ticket: number; readonly problem?: string }

@@ -148,6 +148,7 @@ export class PageStream {
   readonly #pages = new WebSocketClients();
   #pendingLines: JournalLine[] = [];
   #timer: NodeJS.Timeout | undefined;
+  #contactProblem: string | undefined;
 
   /**
    * The `control` parameter specifies which actions clients may perform, or why the stream is
@@ -179,6 +180,12 @@ export class PageStream {
     if (this.#pages.size === 0) return;
     this.#pendingLines.push(line);
     this.#timer ??= setTimeout(this.#flush, BATCH_INTERVAL_MS);
+  }
+
+  /** Tells all clients why the journal is not current, or that it is again. */
+  setContactProblem(problem: string | undefined): void {
+    this.#contactProblem = problem;
+    this.#pages.sendAll(JSON.stringify({ kind: 'contact', problem } satisfies ServerMessage));
   }
 
   /** Adds a client. Sends it the retained history, and then every new line. */
@@ -254,6 +261,8 @@ export class PageStream {
       ...permissions,
       ...service,
     });
+    const problem = this.#contactProblem;
+    if (problem !== undefined) this.#send(page, { kind: 'contact', problem });
     for (const message of batchLines('backlog', lines)) {
       if (this.#source !== source || page.readyState !== page.OPEN) return;
       await new Promise((resolve) => page.send(JSON.stringify(message), resolve));

@@ -65,6 +65,7 @@ export class LiveSource implements Source, ServiceClient {
   #supportedActions: ReadonlySet<ActionKind> = new Set();
   #readOnly: string | undefined;
   #backlog: Backlog | undefined;
+  #contactProblem: string | undefined;
   #lastTicket = 0;
   #nextReadingMs = 0;
   #isClosed = false;
@@ -200,7 +201,15 @@ export class LiveSource implements Source, ServiceClient {
     if (!backlog || backlog.lines.length < backlog.count) return;
     this.#backlog = undefined;
     listener.onSnapshot({ ...backlog.opening, lines: backlog.lines.concat(backlog.newLines) });
-    listener.onConnectionState({ state: 'open' });
+    this.#reportContact(listener);
+  }
+
+  /** A server that has lost the district has nothing current to show, as if it were lost itself. */
+  #reportContact(listener: SourceListener): void {
+    const reason = this.#contactProblem;
+    listener.onConnectionState(
+      reason === undefined ? { state: 'open' } : { state: 'lost', reason },
+    );
   }
 
   #onMessage(message: ServerMessage, listener: SourceListener): void {
@@ -208,6 +217,7 @@ export class LiveSource implements Source, ServiceClient {
       case 'began':
         this.#supportedActions = new Set(message.can);
         this.#readOnly = message.readOnly;
+        this.#contactProblem = undefined;
         this.isAvailable = message.hasService === true;
         this.operator = this.#token === undefined ? undefined : message.operator;
         this.#backlog = {
@@ -217,6 +227,10 @@ export class LiveSource implements Source, ServiceClient {
           newLines: [],
         };
         this.#onBacklog([], listener);
+        return;
+      case 'contact':
+        this.#contactProblem = message.problem;
+        if (!this.#backlog) this.#reportContact(listener);
         return;
       case 'backlog':
         this.#onBacklog(message.lines, listener);

@@ -14,6 +14,7 @@ import {
   explanationOf,
   isSameCause,
 } from '../../../protocol/alarms.ts';
+import { isFlashing, type Lamps } from '../../../protocol/cabinet/lamp.ts';
 import { messageId } from '../../../protocol/cluster/codec.ts';
 import { withoutState } from '../../../protocol/cluster/event.ts';
 import type { Topology } from '../../../protocol/cluster/membership-messages.ts';
@@ -25,11 +26,18 @@ import type {
   JournalLine,
   ObservedNodeStatus,
 } from '../../../protocol/district/journal/journal.ts';
+import type { ModeReport } from '../../../protocol/district/status/control-mode.ts';
 
 /**
  * Number of heartbeat intervals from which the failure detector's suspicion level (φ) is computed.
  */
 const ARRIVALS_MAX = 60;
+/** A status report is current for this time, which allows for one lost request of `watch`. */
+export const REPORT_LIFETIME_MS = 25_000;
+/** A view that is empty only briefly, as during a merge, does not count as a loss of the district. */
+const EMPTY_VIEW_MS = 5_000;
+
+const EXPIRED_MODE: ModeReport = { mode: 'unknown', reason: 'the node has not renewed its report' };
 
 interface JournalOptions {
   /** The observer's name. */
@@ -46,8 +54,12 @@ interface NodeRecord {
   seen: ObservedNodeStatus;
   lastAt: number | undefined;
   intervalsMs: number[];
-  /** The intersection of the node's last forecast, unless that has been withdrawn. */
-  forecastIntersection?: string | undefined;
+  intersection?: string;
+  isForecastWithdrawn?: boolean;
+  /** The mode that the node has reported, and when. Undefined once that report has expired. */
+  control?: (ModeReport & { readonly at: number }) | undefined;
+  /** The lamps that the node has reported since it entered that mode. */
+  lamps?: Lamps | undefined;
 }
 
 export class ObservedJournal {
@@ -61,6 +73,8 @@ export class ObservedJournal {
    */
   readonly #view = new Set<string>();
   #topology: Topology = 'mesh';
+  #reportedAt: number | undefined;
+  #emptiedAt = 0;
 
   constructor(options: JournalOptions) {
     this.#options = options;
@@ -89,6 +103,7 @@ export class ObservedJournal {
     } else if (fact.type === 'membership.left') {
       this.#records.delete(fact.peer);
       this.#view.delete(fact.peer);
+      this.#emptiedAt = event.at;
       this.#updateAlarms(fact.peer, []);
       write({ t: wall(), node: fact.peer, kind: 'seen', by, standing: 'gone' });
     }
@@ -98,6 +113,32 @@ export class ObservedJournal {
   get hasOutdatedCommit(): boolean {
     const commits = [...this.#records.values()].flatMap(({ seen }) => seen.commit ?? []);
     return this.#topology === 'star' && Math.min(...commits) < Math.max(...commits);
+  }
+
+  /** True if a node is on its way to flash or dark. It does not report by itself when it is there. */
+  get awaitsLamps(): boolean {
+    return this.#records
+      .values()
+      .some(({ control, lamps }) => stopsCycle(control?.mode) && (!lamps || isCycling(lamps)));
+  }
+
+  /** False if no node is left, or if none has renewed its report. Call it after the first request. */
+  checkContact(): boolean {
+    const nowMs = this.#options.now();
+    this.#reportedAt ??= nowMs;
+    const isDeserted = this.#view.size === 0 && nowMs - this.#emptiedAt > EMPTY_VIEW_MS;
+    return !isDeserted && nowMs - this.#reportedAt <= REPORT_LIFETIME_MS;
+  }
+
+  /** Withdraws the mode and the lamps of each node whose report is old. Call this periodically. */
+  expireReports(): void {
+    const nowMs = this.#options.now();
+    for (const [node, record] of this.#records) {
+      if (!record.control || nowMs - record.control.at <= REPORT_LIFETIME_MS) continue;
+      record.control = undefined;
+      this.#withdrawForecast(node);
+      this.#writeMode(node, EXPIRED_MODE);
+    }
   }
 
   /**
@@ -145,29 +186,37 @@ export class ObservedJournal {
         this.#write(from, { incarnation, group, term, ...(leader !== undefined && { leader }) });
         return;
       }
-      case 'node.alarms':
+      case 'node.alarms': {
+        this.#reportedAt = message.at;
         this.#updateAlarms(from, message.alarms);
         if (message.commit !== undefined && this.#view.has(from))
           this.#write(from, { commit: message.commit });
-        if (message.lamps && !isCycling(message.lamps)) this.#withdrawForecast(from);
+        const { lamps } = message;
+        const record = this.#records.get(from);
+        if (!lamps || !record) return;
+        record.lamps = lamps;
+        if (!isCycling(lamps)) this.#withdrawForecast(from);
+        if (record.control) this.#writeMode(from, qualifyMode(record.control, lamps));
         return;
+      }
       case 'node.forecast': {
         const { wall, write } = this.#options;
         const { intersection, groups: forecast } = message;
         if (!this.#view.has(from)) return;
-        this.#recordOf(from).forecastIntersection = intersection;
+        const record = this.#recordOf(from);
+        record.intersection = intersection;
+        record.isForecastWithdrawn = false;
         write({ t: wall(), node: from, kind: 'activity', intersection, forecast });
         return;
       }
       case 'phases.tell': {
-        const { stage, mode, reason, plan } = message;
+        const { intersection, stage, mode, reason, plan, at } = message;
         const record = this.#recordOf(from);
-        const { modeReason: _, ...rest } = record.seen;
-        record.seen = rest;
-        if (mode === 'flash' || mode === 'dark') this.#withdrawForecast(from);
-        this.#write(from, {
-          mode,
-          ...(reason !== undefined && { modeReason: reason }),
+        if (record.control?.mode !== mode) record.lamps = undefined;
+        record.intersection = intersection;
+        record.control = { mode, ...(reason !== undefined && { reason }), at };
+        if (stopsCycle(mode)) this.#withdrawForecast(from);
+        this.#writeMode(from, qualifyMode(record.control, record.lamps), {
           ...(stage !== undefined && { stage }),
           ...(plan !== undefined && { plan }),
         });
@@ -176,13 +225,20 @@ export class ObservedJournal {
     }
   }
 
+  #writeMode(node: string, { mode, reason }: ModeReport, more: ObservedNodeStatus = {}): void {
+    const record = this.#recordOf(node);
+    const { modeReason: _, ...rest } = record.seen;
+    record.seen = rest;
+    this.#write(node, { mode, ...(reason !== undefined && { modeReason: reason }), ...more });
+  }
+
   /** A node whose signals stop cycling sends no further forecast, which would leave the last one. */
   #withdrawForecast(node: string): void {
     const { wall, write } = this.#options;
     const record = this.#records.get(node);
-    const intersection = record?.forecastIntersection;
-    if (!record || intersection === undefined) return;
-    record.forecastIntersection = undefined;
+    const intersection = record?.intersection;
+    if (!record || intersection === undefined || record.isForecastWithdrawn) return;
+    record.isForecastWithdrawn = true;
     write({ t: wall(), node, kind: 'activity', intersection, forecast: [] });
   }
 
@@ -241,6 +297,22 @@ export class ObservedJournal {
     });
   }
 }
+
+const stopsCycle = (mode: string | undefined): boolean => mode === 'flash' || mode === 'dark';
+
+/**
+ * A node reports flash or dark as soon as it has the order. Readers draw the lamps from these two
+ * modes, so the journal has them only while the reported lamps agree.
+ */
+const qualifyMode = (control: ModeReport, lamps: Lamps | undefined): ModeReport => {
+  const { mode } = control;
+  if (!stopsCycle(mode)) return control;
+  const changing = { ...control, mode: `changing to ${mode}` };
+  if (!lamps || isCycling(lamps)) return changing;
+  const shown = Object.values(lamps);
+  if (shown.length === 0) return { ...changing, reason: 'lampDriverLost' };
+  return shown.some(isFlashing) === (mode === 'flash') ? control : changing;
+};
 
 type JournalFact = Extract<JournalLine, { kind: 'fact' }>['event'];
 

@@ -3,11 +3,15 @@ import { Compile } from 'typebox/compile';
 import { expect, test } from 'vitest';
 import { type JournalLine, journalSchema } from '../../../protocol/district/journal/journal.ts';
 import { formatAlarm, mergeAlarms } from '../../../protocol/district/status/alarm-rows.ts';
-import { ObservedJournal } from '../../../runtime/district/operator/observed-journal.ts';
+import {
+  ObservedJournal,
+  REPORT_LIFETIME_MS,
+} from '../../../runtime/district/operator/observed-journal.ts';
 import { WATCH_SURVEY } from '../../../runtime/district/operator/watch-district.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import { leaderOf, roleOf } from '../../../visualizer/model/district-view.ts';
 import { History } from '../../../visualizer/model/history.ts';
+import { resolveLamps } from '../../../visualizer/model/inferred-lamps.ts';
 import { TestDistrict } from '../../actors/test-district.ts';
 
 const schema = Compile(journalSchema);
@@ -151,4 +155,46 @@ test('a forecast is shown until the signals stop cycling', async () => {
   void opened[0]?.node.propose({ kind: 'order.give', intersection: 'x1', order: 'flash' });
   await cluster.advance(20_000);
   expect(await requestForecast()).toEqual([]);
+});
+
+test('the mode is flash only once the reported lamps flash', async () => {
+  const { cluster, opened, lines, journal, watcher } = await startObservedDistrict();
+  const readMode = () => historyOf(lines).at(Number.POSITIVE_INFINITY).nodes.get('n1')?.mode;
+  void opened[0]?.node.propose({ kind: 'order.give', intersection: 'x1', order: 'flash' });
+  await cluster.advance(20_000);
+  expect([readMode(), journal.awaitsLamps]).toEqual(['changing to flash', true]);
+  watcher.node.survey(60_000, WATCH_SURVEY);
+  await cluster.advance(500);
+  expect([readMode(), journal.awaitsLamps]).toEqual(['flash', false]);
+});
+
+test('a report that is not renewed expires, although heartbeats arrive', async () => {
+  const { cluster, lines, journal, watcher } = await startObservedDistrict();
+  const read = () => {
+    journal.expireReports();
+    const district = historyOf(lines).at(Number.POSITIVE_INFINITY);
+    const { lamps } = resolveLamps(district, district.streets.intersections[0]!);
+    return [journal.checkContact(), district.nodes.get('n1')?.mode !== 'unknown', Boolean(lamps)];
+  };
+  const request = async () => {
+    watcher.node.survey(100, WATCH_SURVEY);
+    await cluster.advance(500);
+  };
+  await request();
+  expect(read()).toEqual([true, true, true]);
+  await cluster.advance(REPORT_LIFETIME_MS);
+  expect(read()).toEqual([false, false, false]);
+  await request();
+  expect(read()).toEqual([true, true, true]);
+});
+
+test('contact is lost soon after the last node has gone', async () => {
+  const { cluster, opened, journal } = await startObservedDistrict();
+  expect(journal.checkContact()).toBe(true);
+  for (const { node } of opened) {
+    node.kill();
+    cluster.network.crash(node.id);
+  }
+  await cluster.advance(15_000);
+  expect(journal.checkContact()).toBe(false);
 });

@@ -33,3 +33,18 @@ test('a latched signal on another host shows its latch display, not its last sta
   expect(listLatched(district)).toEqual([]);
   expect(shown()).toContain('green');
 });
+
+test('the lamps of a signal without a lamp driver are unknown, whatever its mode', () => {
+  const district = createEmptyView('', extractStreets(createDemoDistrict('arterial')));
+  applyLine(district, {
+    t: 1,
+    node: 'n1',
+    kind: 'seen',
+    by: 'w',
+    standing: 'there',
+    mode: 'flash',
+  });
+  const alarm = { t: 2, node: 'n1', kind: 'alarm', alarm: 'lampsLost', about: 'a1' } as const;
+  applyLine(district, { ...alarm, standing: 'raised' });
+  expect(resolveLamps(district, district.streets.intersections[0]!).lamps).toBeUndefined();
+});

@@ -4,9 +4,7 @@
  */
 
 import { useMemo, useState } from 'preact/hooks';
-import { isFlashing, type Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
-import { isCycling } from '../../../protocol/district/journal/activity-lines.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import { LogNotes, selectOutages } from '../../elements/log-notes.tsx';
 import { useSignalLogs } from '../../elements/use-signal-logs.ts';
@@ -15,7 +13,7 @@ import {
   describeControl,
   formatIntersection,
 } from '../../model/district-view.ts';
-import { resolveLamps } from '../../model/inferred-lamps.ts';
+import { describeStoppedLamps, resolveLamps } from '../../model/inferred-lamps.ts';
 import { defineOptionChoice } from '../../sources/page-address.ts';
 import type { PaneProps, PlaybackFrame } from '../../view-model/view-model.ts';
 import { IntersectionDrawing } from '../map/intersection-drawing.tsx';
@@ -115,23 +113,17 @@ interface SummaryProps {
   readonly intersection: Intersection;
 }
 
-const describeStoppedLamps = (lamps: Lamps): string => {
-  const shown = Object.values(lamps);
-  if (shown.length === 0) return 'unknown';
-  return shown.some(isFlashing) ? 'flash' : 'dark';
-};
-
 const ControlSummary = ({ district, intersection }: SummaryProps) => {
   const node = district.nodes.get(nodesOf(intersection)[0] ?? '');
   const { stage, plan } = node ?? {};
   const control = node && describeControl(node);
   const reason = node?.standing === 'down' ? 'the node is down' : control?.reason;
   const { lamps } = resolveLamps(district, intersection);
+  const stopped = lamps && describeStoppedLamps(lamps);
   // The last stage is out of date once the signals have stopped cycling.
-  const fields =
-    lamps && !isCycling(lamps)
-      ? { Mode: describeStoppedLamps(lamps), Reason: reason }
-      : { Mode: control?.mode, Reason: reason, Stage: stage, Plan: plan };
+  const fields = stopped
+    ? { Mode: stopped, Reason: reason }
+    : { Mode: control?.mode, Reason: reason, Stage: stage, Plan: plan };
   return (
     <dl class="control-summary">
       {Object.entries(fields).map(

@@ -33,7 +33,7 @@ export const listMissingData = (subject: Subject): string[] => {
   const forecastNotes = hasForecast ? [] : [explainForecast(subject)];
   if (state.isInferred) {
     const note =
-      'The nodes report only which signal groups are green. Amber, detectors, calls and the reasons why greens end are unknown, and a flash is drawn from the time of its override. “Show past” has more, from the cabinet’s event log.';
+      'The nodes report only which signal groups are green. Amber, detectors, calls and the reasons why greens end are unknown. “Show past” has more, from the cabinet’s event log.';
     return [note, ...forecastNotes];
   }
   return [...lampNotes, ...explainDetection(subject), ...forecastNotes];
