@@ -52,3 +52,14 @@ test('open and new pages are disconnected while the server has lost the district
   stream.setContactProblem(undefined);
   for (const page of pages) await page().toEqual({ state: 'open' });
 });
+
+test('a page with the token of an earlier run is read-only', async () => {
+  const { host } = await serve();
+  const [current, outdated] = [new LiveSource(host, 'new'), new LiveSource(host, 'old')];
+  for (const source of [current, outdated]) await open(source)().toEqual({ state: 'open' });
+  expect([current.operator?.author, current.readOnly]).toEqual(['ann', undefined]);
+  expect([outdated.operator, outdated.readOnly]).toEqual([
+    undefined,
+    expect.stringMatching(/token/),
+  ]);
+});

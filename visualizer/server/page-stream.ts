@@ -55,6 +55,7 @@ const OPEN_OPERATIONS_MAX = 32;
 
 const NO_SERVICE = 'this command has no connection to the district';
 const INVALID_TOKEN = 'missing or invalid token: open the URL that the command printed';
+const OUTDATED_TOKEN = 'the token of this tab is not valid; open the URL that the command printed';
 
 export interface ActionControl {
   readonly token: string;
@@ -146,6 +147,8 @@ export class PageStream {
   readonly #loadService: (() => Promise<DistrictService>) | undefined;
   #openOperations = 0;
   readonly #pages = new WebSocketClients();
+  /** The clients that have presented a wrong token, such as that of an earlier run. */
+  readonly #outdatedPages = new WeakSet<WebSocket>();
   #pendingLines: JournalLine[] = [];
   #timer: NodeJS.Timeout | undefined;
   #contactProblem: string | undefined;
@@ -195,7 +198,11 @@ export class PageStream {
     // would otherwise receive them twice.
     this.#flush();
     this.#pages.add(page);
-    const omitsBacklog = new URLSearchParams(url.split('?')[1]).has(OMITS_BACKLOG);
+    const parameters = new URLSearchParams(url.split('?')[1]);
+    const [token, control] = [parameters.get('token'), this.#control];
+    if (token !== null && typeof control !== 'string' && !isValidToken(token, control.token))
+      this.#outdatedPages.add(page);
+    const omitsBacklog = parameters.has(OMITS_BACKLOG);
     void this.#sendHistory(page, { omitsBacklog });
     let actions = 0;
     let second = 0;
@@ -248,7 +255,7 @@ export class PageStream {
     const source = this.#source;
     const { lines: retained = [], ...opening } = source.history.toSnapshot();
     const lines = omitsBacklog ? [] : retained;
-    const control = this.#control;
+    const control = this.#outdatedPages.has(page) ? OUTDATED_TOKEN : this.#control;
     const permissions =
       typeof control === 'string'
         ? { can: [], readOnly: control }
