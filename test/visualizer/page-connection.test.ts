@@ -1,12 +1,15 @@
 /** Tests what a page learns from its server about what it can do. */
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
+import { signal } from '@preact/signals';
 import { expect, onTestFinished, test } from 'vitest';
 import { WebSocketServer } from 'ws';
 import { PageStream } from '../../visualizer/server/page-stream.ts';
 import { createDemoDistrict } from '../../visualizer/sources/districts.ts';
 import { LiveSource } from '../../visualizer/sources/live-source.ts';
-import type { ConnectionState, Source } from '../../visualizer/sources/source.ts';
+import { PastSource } from '../../visualizer/sources/past-source.ts';
+import type { ConnectionState, Currency, Source } from '../../visualizer/sources/source.ts';
+import { OperatorModel } from '../../visualizer/view-model/operator-model.ts';
 
 const serve = async () => {
   const stream = new PageStream(
@@ -62,4 +65,15 @@ test('a page with the token of an earlier run is read-only', async () => {
     undefined,
     expect.stringMatching(/token/),
   ]);
+});
+
+test('a page that shows the past can query the district, but not operate it', async () => {
+  const { host } = await serve();
+  const choice = { at: '2020-01-09T16:10', minutes: 60, isRepeated: false };
+  const source = new PastSource(new LiveSource(host, 'new'), choice);
+  await open(source)().toEqual({ state: 'ended' });
+  const connection = signal<ConnectionState>({ state: 'ended' });
+  const operator = new OperatorModel({ source, connection, currency: signal<Currency>('present') });
+  expect([operator.canQuery, operator.may({ kind: 'runPlan', plan: 'AM' })]).toEqual([true, false]);
+  expect(await operator.query({ kind: 'planNames' })).toEqual(['AM']);
 });

@@ -65,6 +65,7 @@ export const useSignalLogs = (
   const past = source instanceof PastSource ? source : undefined;
   const { service } = source;
   const isFollowing =
+    !past &&
     spanMs !== undefined &&
     service?.isAvailable === true &&
     intersections.some((one) => isRemote(district, one));

@@ -38,6 +38,8 @@ export class PastSource implements Source {
   /** The period, or why there is none. Undefined until the server has named the time zone. */
   readonly period: Signal<Period | string | undefined> = signal(undefined);
   readonly logs: CabinetLogs;
+  /** Only queries are passed on, so that nothing can be operated from the past. */
+  readonly service: ServiceClient;
   logged: ConvertedLogs = new Map();
   readonly #live: LiveSource;
   readonly #requested = new Set<string>();
@@ -49,11 +51,14 @@ export class PastSource implements Source {
     this.#live = live;
     this.choice = choice;
     this.logs = new CabinetLogs(live);
-  }
-
-  /** Only queries are passed on, so that nothing can be operated from the past. */
-  get querier(): Pick<ServiceClient, 'query'> {
-    return this.#live;
+    this.service = {
+      get isAvailable() {
+        return live.isAvailable;
+      },
+      operator: undefined,
+      query: (query, signal) => live.query(query, signal),
+      operate: async () => ({ status: 'refused', text: this.readOnly, obstacles: [] }),
+    };
   }
 
   get startMs(): number | undefined {

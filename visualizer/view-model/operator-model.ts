@@ -49,7 +49,10 @@ export class OperatorModel {
   }
 
   get canQuery(): boolean {
-    return this.#isConnected && this.#page.source.service?.isAvailable === true;
+    const { connection, source } = this.#page;
+    // The journal of a past period has ended, but its server still answers.
+    const isReachable = this.#isConnected || connection.value.state === 'ended';
+    return isReachable && source.service?.isAvailable === true;
   }
 
   /** The holder of the key. Undefined if the page is read-only or disconnected. */

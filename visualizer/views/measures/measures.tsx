@@ -52,8 +52,7 @@ export const MeasuresPane = ({ model }: PaneProps) => {
     model.selection.value = { intersection: id, ...(node !== undefined && { node }) };
   };
   const past = model.source instanceof PastSource ? model.source : undefined;
-  const { service: live } = model.source;
-  const service = past?.querier ?? (live?.isAvailable ? live : undefined);
+  const service = model.source.service?.isAvailable ? model.source.service : undefined;
   const isReport = service !== undefined && reportDay !== '';
   const showReport = (day: string) => {
     reportChoice.value = day;

@@ -19,7 +19,7 @@ export const useLoggedPlan = (
   const toLocalMs = useMemo(() => createLocalMsConverter(timeZone), [timeZone]);
   useEffect(() => {
     if (source instanceof PastSource)
-      source.querier.query({ kind: 'midnightPlans' }).then(setPlans, setPlans);
+      source.service.query({ kind: 'midnightPlans' }).then(setPlans, setPlans);
   }, [source]);
   if (!plans) return { district };
   if (plans instanceof Error)
