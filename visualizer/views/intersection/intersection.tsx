@@ -4,6 +4,7 @@
  */
 
 import { useMemo, useState } from 'preact/hooks';
+import { planNameOf } from '../../../machines/district/commands/plan-ids.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import { LogNotes, selectOutages } from '../../elements/log-notes.tsx';
@@ -123,7 +124,7 @@ const ControlSummary = ({ district, intersection }: SummaryProps) => {
   // The last stage is out of date once the signals have stopped cycling.
   const fields = stopped
     ? { Mode: stopped, Reason: reason }
-    : { Mode: control?.mode, Reason: reason, Stage: stage, Plan: plan };
+    : { Mode: control?.mode, Reason: reason, Stage: stage, Plan: plan && planNameOf({ id: plan }) };
   return (
     <dl class="control-summary">
       {Object.entries(fields).map(
