@@ -57,6 +57,16 @@ const readGroup = (signal: LoggedSignal, id: string) => {
   };
 };
 
+test.each([
+  ['the whole start', '40:1:1', ['start 0-40']],
+  ['what a flash leaves', '10:173:1 30:173:2 40:1:1', ['start 0-10', 'flash 10-30', 'start 30-40']],
+  ['nothing after an earlier green', '-5:1:1 40:8:1', []],
+])('before the first signal change, %s counts as missing', (_, events, expected) => {
+  const { outages } = convertLog(createSignal(events));
+  const listed = outages.map(({ kind, fromMs, toMs }) => `${kind} ${fromMs / 1000}-${toMs / 1000}`);
+  expect(listed).toEqual(expected);
+});
+
 describe('the lamp of a signal group', () => {
   test.each([
     [

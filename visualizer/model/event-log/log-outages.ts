@@ -7,6 +7,7 @@ import type { LoggedSignal } from './logged-signal.ts';
 /** What each kind of outage makes unknown, and how it is explained. */
 export const OUTAGES = {
   silence: { hidesLamps: true, hidesCalls: true, text: 'the log has no events' },
+  start: { hidesLamps: true, hidesCalls: false, text: 'the log has no signal change yet' },
   power: { hidesLamps: true, hidesCalls: true, text: 'the power was off' },
   signals: { hidesLamps: true, hidesCalls: false, text: 'the lamps were not recorded' },
   driver: { hidesLamps: true, hidesCalls: false, text: 'the node had lost its lamp driver' },
@@ -19,6 +20,7 @@ export interface Outage extends TimeRange {
   readonly kind: keyof typeof OUTAGES;
 }
 
+const LAMP_CODES: readonly number[] = [codes.GREEN, codes.YELLOW, codes.RED];
 const LAMP_DRIVER_ALARM = 1;
 const ALARM_KINDS = new Map<number, Outage['kind']>([
   [GAP_ALARMS.signals, 'signals'],
@@ -62,6 +64,28 @@ export const listOutages = ({
   }
   advance(range?.toMs ?? lastAt);
   for (const kind of open.keys()) set(kind, false, range?.toMs ?? lastAt);
+  if (range) outages.push(...findStart(events, range, outages));
   const startMs = range?.fromMs ?? Number.NEGATIVE_INFINITY;
-  return outages.filter(({ toMs }) => toMs >= startMs).sort((a, b) => a.fromMs - b.fromMs);
+  return outages.filter(({ toMs }) => toMs >= startMs).sort(byStart);
+};
+
+const byStart = (a: TimeRange, b: TimeRange): number => a.fromMs - b.fromMs;
+
+/** Returns the time before the first signal change, as far as no other outage explains it. */
+const findStart = (
+  events: LoggedSignal['events'],
+  range: TimeRange,
+  outages: readonly Outage[],
+): Outage[] => {
+  const first = events.find(({ code }) => LAMP_CODES.includes(code));
+  const endMs = Math.min(first?.at ?? range.toMs, range.toMs);
+  const explained = outages.filter(({ kind }) => OUTAGES[kind].hidesLamps).sort(byStart);
+  const found: Outage[] = [];
+  let { fromMs } = range;
+  for (const next of [...explained, { fromMs: endMs, toMs: endMs }]) {
+    const toMs = Math.min(next.fromMs, endMs);
+    if (fromMs < toMs) found.push({ kind: 'start', fromMs, toMs });
+    fromMs = Math.max(fromMs, next.toMs);
+  }
+  return found;
 };
