@@ -15,12 +15,12 @@ import { panes } from './shell/panes.tsx';
 import { Shell } from './shell/shell.tsx';
 import { applyTheme } from './shell/theme.ts';
 import { readFragment, readQuery, writeQuery } from './sources/page-address.ts';
-import { writePastChoice } from './sources/past-source.ts';
 import type { Source } from './sources/source.ts';
 import {
   createSource,
   resolveSourceAddress,
   type SourceAddress,
+  writePastChoice,
   writeSource,
 } from './sources/source-address.ts';
 import { type Selection, ViewModel, type ViewOptions } from './view-model/view-model.ts';

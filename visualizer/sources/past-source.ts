@@ -10,25 +10,10 @@ import { type ConvertedLogs, mergeLines } from '../model/event-log/logged-journa
 import type { JournalSnapshot } from '../model/snapshot.ts';
 import { CabinetLogs, listLogs } from './cabinet-logs.ts';
 import type { LiveSource } from './live-source.ts';
-import { readQuery, writeQuery } from './page-address.ts';
 import type { ServiceClient, Source, SourceListener } from './source.ts';
 
 /** The lengths that a period can have, in minutes. The chosen time is in its middle. */
 export const PERIOD_MINUTES = [60, 240, 1440] as const;
-
-export const readPastChoice = (): PastChoice | undefined => {
-  const at = readQuery('at');
-  const minutes = PERIOD_MINUTES.find((one) => `${one}` === readQuery('period'));
-  const isRepeated = readQuery('repeated') === '1';
-  return at === undefined ? undefined : { at, minutes: minutes ?? PERIOD_MINUTES[0], isRepeated };
-};
-
-export const writePastChoice = (choice: PastChoice | undefined): void =>
-  writeQuery({
-    at: choice?.at,
-    period: choice && `${choice.minutes}`,
-    repeated: choice?.isRepeated ? '1' : undefined,
-  });
 
 export class PastSource implements Source {
   readonly kind = 'file';

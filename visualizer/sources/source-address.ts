@@ -3,10 +3,11 @@
  * meta tag that the server sets when it streams a live district.
  */
 
+import type { PastChoice } from '../model/event-log/local-period.ts';
 import { loadToken } from './access-token.ts';
 import { LiveSource } from './live-source.ts';
-import { writeQuery } from './page-address.ts';
-import { PastSource, readPastChoice, writePastChoice } from './past-source.ts';
+import { readQuery, writeQuery } from './page-address.ts';
+import { PastSource, PERIOD_MINUTES } from './past-source.ts';
 import { parseSimulationQuery } from './simulation-link.ts';
 import type { SimulationSpec } from './simulation-messages.ts';
 import { SimulationSource } from './simulation-source.ts';
@@ -50,3 +51,17 @@ export const writeSource = ({ district, file }: { district?: string; file?: stri
 /** True if the web UI's server streams a live district. */
 export const isServedLive = (): boolean =>
   document.querySelector<HTMLMetaElement>('meta[name=greenwave]')?.content === 'live';
+
+const readPastChoice = (): PastChoice | undefined => {
+  const at = readQuery('at');
+  const minutes = PERIOD_MINUTES.find((one) => `${one}` === readQuery('period'));
+  const isRepeated = readQuery('repeated') === '1';
+  return at === undefined ? undefined : { at, minutes: minutes ?? PERIOD_MINUTES[0], isRepeated };
+};
+
+export const writePastChoice = (choice: PastChoice | undefined): void =>
+  writeQuery({
+    at: choice?.at,
+    period: choice && `${choice.minutes}`,
+    repeated: choice?.isRepeated ? '1' : undefined,
+  });

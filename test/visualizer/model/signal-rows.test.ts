@@ -60,7 +60,7 @@ test.each([
   [{}, 'unknown'],
 ] as const)('a signal that is ordered dark and shows %o is in the mode %s', (lamps, mode) => {
   const { rows } = buildTable(
-    { t: 2, node: 'n1', kind: 'mode', intersection: 'x1', mode: 'dark', reason: 'override' },
+    { t: 2, node: 'n1', kind: 'mode', mode: 'dark', reason: 'override' },
     { t: 2, node: 'n1', kind: 'lamps', intersection: 'x1', lamps },
   );
   expect(rows[0]?.control?.mode).toBe(mode);
