@@ -10,10 +10,11 @@ const UNITS: readonly (readonly [TimeUnit, string])[] = [
   ['d', 'days'],
 ];
 
+const EMPTY = { amount: '', unit: 'min' };
+
 /** Returns the field, and the duration that it holds. */
 export const useDuration = () => {
-  const [amount, setAmount] = useState('');
-  const [unit, setUnit] = useState('min');
+  const [{ amount, unit }, setInput] = useState(EMPTY);
   const unitS = parseDuration(`1${unit}`, 's');
   const forS = Math.round(Number(amount) * unitS);
   const field = (
@@ -27,12 +28,12 @@ export const useDuration = () => {
           min={1}
           max={Math.floor(DURATION_S_MAX / unitS)}
           value={amount}
-          onInput={({ currentTarget }) => setAmount(currentTarget.value)}
+          onInput={({ currentTarget }) => setInput({ amount: currentTarget.value, unit })}
         />
         <select
           aria-label="Unit"
           value={unit}
-          onChange={({ currentTarget }) => setUnit(currentTarget.value)}
+          onChange={({ currentTarget }) => setInput({ amount, unit: currentTarget.value })}
         >
           {UNITS.map(([id, name]) => (
             <option key={id} value={id}>
@@ -47,6 +48,6 @@ export const useDuration = () => {
     field,
     duration: forS > 0 ? { forS } : {},
     phrase: forS > 0 ? `for ${amount} ${unit}` : 'until further notice',
-    reset: () => setAmount(''),
+    reset: () => setInput(EMPTY),
   };
 };
