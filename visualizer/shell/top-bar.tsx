@@ -7,7 +7,7 @@ import { Icon } from '../elements/icon.tsx';
 import { listAlarmRows } from '../model/alarm-rows.ts';
 import { listClusters, viewCluster } from '../model/clusters.ts';
 import { countNodes, listActiveOrders, listLeaders } from '../model/district-view.ts';
-import { formatIds } from '../model/wording.ts';
+import { compareIds, formatIds } from '../model/wording.ts';
 import { districts, isDistrictName } from '../sources/districts.ts';
 import {
   isServedLive,
@@ -76,12 +76,6 @@ const ReadOnlyNote = ({ model }: { model: ViewModel }) => {
   );
 };
 
-/**
- * Maximum number of overridden intersections that are listed by name. Above this, only the count is
- * shown.
- */
-const LISTED_INTERSECTIONS_MAX = 3;
-
 const Summary = ({ model }: { model: ViewModel }) => {
   const connection = model.connection.value;
   const frame = model.throttledFrame.value;
@@ -99,9 +93,8 @@ const Summary = ({ model }: { model: ViewModel }) => {
   const [leader] = leaders;
   const names = `${leaders.length > 1 ? 'leaders' : 'leader'} ${formatIds(leaders.map(({ node }) => node))}`;
   const alarms = listAlarmRows(district);
-  const overridden = [
-    ...new Set(listActiveOrders(district).map((order) => order.intersection)),
-  ].sort();
+  const orders = listActiveOrders(district);
+  const overridden = [...new Set(orders.map((order) => order.intersection))].sort(compareIds);
   // `greenwave ntcip` monitors a controller without being a member of a cluster.
   const isMonitoring = [...district.nodes.values()].every(
     ({ mode, standing }) => mode === 'monitoring' && standing === 'unknown',
@@ -125,9 +118,8 @@ const Summary = ({ model }: { model: ViewModel }) => {
       )}
       {alarms.length > 0 && <span class="fact warn">alarms: {alarms.length}</span>}
       {overridden.length > 0 && (
-        <span class="fact warn">
-          overrides:{' '}
-          {overridden.length > LISTED_INTERSECTIONS_MAX ? overridden.length : overridden.join(', ')}
+        <span class="fact warn" title={`Overrides at ${overridden.join(', ')}`}>
+          overrides: {orders.length}
         </span>
       )}
     </p>
