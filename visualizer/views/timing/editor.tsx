@@ -8,6 +8,7 @@ import { formatDifferenceValue } from '../../../protocol/district/plan-review.ts
 import { OperationButton } from '../../elements/operation-button.tsx';
 import { useQuery } from '../../elements/use-query.ts';
 import { type DistrictView, formatIntersection } from '../../model/district-view.ts';
+import { listShownDifferences } from '../../model/edit-text.ts';
 import { EDITED_S_MAX } from '../../model/records.ts';
 import type { PaneProps } from '../../view-model/view-model.ts';
 import { BandPreview } from './band-preview.tsx';
@@ -198,7 +199,7 @@ const describeEffect = ({ plan, name, isRunning }: EditableTiming): string => {
   if (plan === undefined)
     return `${name} is no named plan, so a changed copy runs by hand until you return to the schedule.`;
   return isRunning
-    ? `${name} is running, so the signal takes up these values at its next safe change. The schedule goes on.`
+    ? `${name} is running, so the signal takes up these values at its next safe change. The edit does not change which plan runs.`
     : `${name} has these values the next time that it runs.`;
 };
 
@@ -213,7 +214,7 @@ const Differences = ({ preview, timing }: { preview: EditPreview; timing: Editab
         </tr>
       </thead>
       <tbody>
-        {preview.differences.map(({ field, from, to }) => (
+        {listShownDifferences(preview, timing).map(({ field, from, to }) => (
           <tr key={field}>
             <th scope="row">{field}</th>
             <td>{formatDifferenceValue(from)}</td>
