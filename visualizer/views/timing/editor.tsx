@@ -8,7 +8,7 @@ import { formatDifferenceValue } from '../../../protocol/district/plan-review.ts
 import { OperationButton } from '../../elements/operation-button.tsx';
 import { useQuery } from '../../elements/use-query.ts';
 import { type DistrictView, formatIntersection } from '../../model/district-view.ts';
-import { listShownDifferences } from '../../model/edit-text.ts';
+import { explainProblem, listShownDifferences } from '../../model/edit-text.ts';
 import { EDITED_S_MAX } from '../../model/records.ts';
 import type { PaneProps } from '../../view-model/view-model.ts';
 import { BandPreview } from './band-preview.tsx';
@@ -42,7 +42,8 @@ export const TimingEditor = ({ model, district, draft, timings, tick, onSent }: 
     if (document.activeElement === document.body) planSelect.current?.focus();
   }, [isOutdated]);
   const problem = isValid
-    ? (query.problem ?? preview?.problem)
+    ? (query.problem ??
+      (preview?.problem && timing && explainProblem(preview.problem, edit, timing)))
     : `Give each time in seconds, from 0 to ${EDITED_S_MAX}.`;
   const name = formatIntersection(district.streets, id);
   return (
