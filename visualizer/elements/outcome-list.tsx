@@ -1,4 +1,7 @@
-/** Lists the progress and the outcomes of the commands that were given in this page, in every view. */
+/**
+ * Lists the outcomes of the recent commands of all pages of the server, in every view. A line says
+ * what was so at its time. The table of signals has the present.
+ */
 import { hasEnded, type Outcome } from '../model/operations.ts';
 import { formatTimestamp } from '../view-model/format.ts';
 import type { PaneProps } from '../view-model/view-model.ts';
@@ -10,6 +13,7 @@ const LABELS: Readonly<Record<Outcome['status'], string>> = {
   waiting: 'Waiting',
   done: 'Done',
   pending: 'Pending',
+  notShown: 'Not shown',
   refused: 'Refused',
   unknown: 'Unknown',
 };
@@ -21,21 +25,22 @@ export const OutcomeList = ({ model: { operator } }: PaneProps) => (
         <strong class="status">{LABELS[outcome.status]}</strong>
         <div>
           <p>
-            <strong>{outcome.title}</strong>
+            <strong id={`outcome-${outcome.id}`}>{outcome.title}</strong>, as of{' '}
+            <time class="number">{formatTimestamp(outcome.atMs).slice(0, -'.000'.length)}</time>
             {outcome.text && `: ${outcome.text}`}
           </p>
           {outcome.obstacles.map((obstacle) => (
             <p key={obstacle} class="warn">
-              {obstacle}
+              At that time: {obstacle}
             </p>
           ))}
         </div>
-        <time class="faint number">{formatTimestamp(outcome.atMs).slice(0, -'.000'.length)}</time>
         {hasEnded(outcome) && (
           <button
             type="button"
             class="plain"
-            aria-label={`Dismiss: ${outcome.title}`}
+            aria-label="Dismiss"
+            aria-describedby={`outcome-${outcome.id}`}
             onClick={() => operator.dismiss(outcome.id)}
           >
             <Icon name="close" />

@@ -102,15 +102,42 @@ export interface Operator {
 
 /**
  * The progress of an operation. It is `sending` until the commit, and then `waiting` for the lamps.
- * It ends as `done`, `pending` (in force, but without effect so far), `refused` (never takes
- * effect) or `unknown` (may still take effect).
+ * It ends as `done`, `pending` (in force, but without effect so far), `notShown` (no longer in force,
+ * and never confirmed), `refused` (never takes effect) or `unknown` (may still take effect). An
+ * outcome is not updated after that, so its text says what was observed, and promises nothing.
  */
 export interface Outcome {
-  readonly status: 'sending' | 'waiting' | 'done' | 'pending' | 'refused' | 'unknown';
+  readonly status: 'sending' | 'waiting' | 'done' | 'pending' | 'notShown' | 'refused' | 'unknown';
   readonly text: string;
   /** What stands in the way, each with its remedy. */
   readonly obstacles: readonly string[];
 }
+
+/** How the page that gives a command identifies it in the list of outcomes. */
+export const commandLabelSchema = Type.Object(
+  {
+    id: Type.String({ maxLength: 64 }),
+    /** The command, as the user has confirmed it. */
+    title: Type.String(),
+  },
+  { additionalProperties: false },
+);
+export type CommandLabel = Static<typeof commandLabelSchema>;
+
+export interface ListedOutcome extends Outcome, CommandLabel {
+  /** When this was known. */
+  readonly atMs: number;
+}
+
+/** Maximum number of outcomes that the server retains, and that a page lists. */
+export const OUTCOMES_MAX = 50;
+
+/** The outcome of a command that was unfinished when the page lost its server. */
+export const DISCONNECTED_OUTCOME: Outcome = {
+  status: 'unknown',
+  text: 'the connection was lost, so the command may be in force. Look for it in the history',
+  obstacles: [],
+};
 
 export const hasEnded = ({ status }: Outcome): boolean =>
   status !== 'sending' && status !== 'waiting';
@@ -118,5 +145,7 @@ export const hasEnded = ({ status }: Outcome): boolean =>
 export interface OperationOptions {
   /** Why the command is given, for the history. It may be empty. */
   readonly reason: string;
+  /** With it, the server lists the outcome in all its pages. */
+  readonly label?: CommandLabel;
   readonly onProgress: (outcome: Outcome) => void;
 }

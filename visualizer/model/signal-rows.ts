@@ -47,6 +47,8 @@ export interface SignalRow {
   /** The name of the district's plan, if that covers the signal. */
   readonly duePlan: string | undefined;
   readonly orders: readonly SignalOrder[];
+  /** What is known now against the effect of the orders. */
+  readonly orderWarning: string | undefined;
   readonly preemptions: readonly PreemptionView[];
   readonly alarms: readonly SignalAlarm[];
 }
@@ -87,6 +89,19 @@ const collectReasons = ({ log }: DistrictView): ReadonlyMap<string, string | und
     ),
   );
 
+const LAMP_OBSTACLES: ReadonlyMap<string, string> = new Map([
+  ['lampsLost', 'The lamps do not follow it, because the lamp driver is lost'],
+  ['lampsLatched', 'The lamps do not follow it, because they are latched'],
+]);
+
+/** An order may have taken effect before its node fell silent, so that case is only unconfirmed. */
+const findOrderWarning = ({ alarms, nodes }: DistrictView, intersection: Intersection) =>
+  nodesOf(intersection).some((node) => nodes.get(node)?.standing !== 'up')
+    ? 'Not confirmed: it may have no effect until the node returns'
+    : alarms
+        .filter(({ about }) => about === intersection.id)
+        .flatMap(({ alarm }) => LAMP_OBSTACLES.get(alarm) ?? [])[0];
+
 export const buildSignalTable = (district: DistrictView, t: number): SignalTable => {
   const byIntersection = <T extends { intersection: string }>(items: readonly T[]) =>
     Map.groupBy(items, ({ intersection }) => intersection);
@@ -118,6 +133,7 @@ export const buildSignalTable = (district: DistrictView, t: number): SignalTable
           reason: reasons.get(one.requestId ?? ''),
         })),
       ),
+      orderWarning: orders.has(id) ? findOrderWarning(district, intersection) : undefined,
       preemptions: preemptions.get(id) ?? [],
       alarms: alarmRows.flatMap((row) => {
         const own = row.alarms.filter((alarm) => concernsIntersection(alarm, { id, nodes }));

@@ -5,7 +5,7 @@
  */
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import type { Action, ActionKind } from './actions.ts';
-import type { Operation, Operator, Outcome } from './operations.ts';
+import type { CommandLabel, ListedOutcome, Operation, Operator, Outcome } from './operations.ts';
 import type { Query } from './queries.ts';
 import type { JournalSnapshot } from './snapshot.ts';
 
@@ -45,6 +45,8 @@ export type ServerMessage =
     }
   /** The progress of an operation. It is sent until the operation has ended. */
   | { readonly kind: 'outcome'; readonly ticket: number; readonly outcome: Outcome }
+  /** The same progress for every client. One that connects gets the recent outcomes, oldest first. */
+  | { readonly kind: 'listed'; readonly outcome: ListedOutcome }
   /** The response to a `ContextRequest`. It has neither field if the machine is not running. */
   | {
       readonly kind: 'context';
@@ -75,6 +77,7 @@ export interface OperationRequest {
   readonly token: string;
   readonly operation: Operation;
   readonly reason: string;
+  readonly label?: CommandLabel;
 }
 
 export interface DefinitionsRequest {

@@ -50,12 +50,8 @@ export const createDistrictService = ({ district, observer }: ServiceOptions): D
           onObstacle: (one) => report({ obstacles: [...progress.obstacles, formatObstacle(one)] }),
         },
       );
-      const { text, isDone = !isPending } = ended(result);
-      return {
-        status: isDone ? 'done' : 'pending',
-        text,
-        obstacles: obstacles.map(formatObstacle),
-      };
+      const { text, status = isPending ? 'pending' : 'done' } = ended(result);
+      return { status, text, obstacles: obstacles.map(formatObstacle) };
     };
     try {
       return await handleOperation(operation, {

@@ -8,11 +8,11 @@ import type {
   DistrictSession,
   SessionOptions,
 } from '../../runtime/district/operator/district-session.ts';
+import { describeOrderEffect } from '../../runtime/district/operator/order-effect-text.ts';
 import {
-  describeOrderEffect,
-  formatOrderInForce,
-} from '../../runtime/district/operator/order-effect-text.ts';
-import { prepareOrder } from '../../runtime/district/operator/order-submission.ts';
+  type OrderResult,
+  prepareOrder,
+} from '../../runtime/district/operator/order-submission.ts';
 import { findUnconfirmed, type PlanResult } from '../../runtime/district/operator/plan-adoption.ts';
 import {
   adoptNamedPlan,
@@ -24,10 +24,10 @@ import { proposeTimingEdit } from '../../runtime/district/timing-sheet/timing-ed
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import type { Operation, OperationKind, Outcome } from '../model/operations.ts';
 
-/** Without `isDone`, a command is done unless its wait for the effect has failed. */
+/** Without `status`, a command is done unless its wait for the effect has failed. */
 interface Report {
   readonly text: string;
-  readonly isDone?: boolean;
+  readonly status?: 'done' | 'pending' | 'notShown';
 }
 
 export interface OperationContext {
@@ -43,17 +43,26 @@ export interface OperationContext {
   }) => Promise<Outcome>;
 }
 
-const awaitsLamps = () => 'committed. The lamps follow at their next safe change.';
+const awaitsLamps = () => 'committed, and not yet confirmed at the lamps.';
+
+export const reportOrder = (results: readonly OrderResult[]): Report => {
+  const text = `${results.map(describeOrderEffect).join('. ')}.`;
+  const unconfirmed = results.filter(({ outcome }) => outcome !== 'done');
+  if (unconfirmed.length === 0) return { status: 'done', text };
+  if (unconfirmed.every(({ reason }) => reason === 'ended')) return { status: 'notShown', text };
+  const note = 'The command was in force then. The Signals view shows the present state.';
+  return { status: 'pending', text: `${text} ${note}` };
+};
 
 const reportPlan = (result: PlanResult): Report => {
   const pending = findUnconfirmed(result);
-  if (result.unchanged) return { isDone: true, text: 'the district already has these values.' };
+  if (result.unchanged) return { status: 'done', text: 'the district already has these values.' };
   if (pending.length === 0)
-    return { isDone: true, text: 'it is in effect at every signal that runs the plan.' };
+    return { status: 'done', text: 'it is in effect at every signal that runs the plan.' };
   const text = result.replacedBy
     ? `the plan ${result.replacedBy} took over before this one was confirmed.`
-    : `it stays in force, but is not confirmed by ${formatNames(pending)}.`;
-  return { isDone: false, text };
+    : `it was in force, but not confirmed by ${formatNames(pending)}.`;
+  return { status: result.replacedBy ? 'notShown' : 'pending', text };
 };
 
 const handlers: {
@@ -67,12 +76,7 @@ const handlers: {
     return run({
       prepare: prepareOrder(district, { intersection, spec }, { for: forS && forS * 1000 }),
       committed: awaitsLamps,
-      ended: (results) => ({
-        isDone: results.every(({ outcome }) => outcome === 'done'),
-        text: [...results.map(describeOrderEffect), formatOrderInForce(results) ?? []]
-          .flat()
-          .join('. '),
-      }),
+      ended: reportOrder,
     });
   },
 
@@ -147,7 +151,7 @@ const handlers: {
               text: 'the old values are committed. A signal takes them up at its next safe change.',
             }
           : {
-              isDone: false,
+              status: 'pending',
               text: `the old values are committed, but ${formatNames(obstructed)} cannot follow them yet.`,
             },
     }),

@@ -23,9 +23,14 @@ import { type Action, type ActionKind, actionSchema } from '../model/actions.ts'
 import { extractStreets } from '../model/district-view.ts';
 import { History, RETENTION_MS } from '../model/history.ts';
 import {
+  type CommandLabel,
+  commandLabelSchema,
+  hasEnded,
+  type ListedOutcome,
   type Operation,
   type OperationOptions,
   type Operator,
+  OUTCOMES_MAX,
   type Outcome,
   operationSchema,
 } from '../model/operations.ts';
@@ -114,6 +119,7 @@ const isPageMessage = schemaCheck(
           token: Type.String({ maxLength: 200 }),
           operation: operationSchema,
           reason: Type.String({ maxLength: AUDIT_REASON_CHARS_MAX }),
+          label: Type.Optional(commandLabelSchema),
         },
         { additionalProperties: false },
       ),
@@ -145,6 +151,8 @@ export class PageStream {
   readonly #control: ActionControl | string;
   readonly #loadService: (() => Promise<DistrictService>) | undefined;
   #openOperations = 0;
+  /** By id, in the order in which the commands were given. */
+  readonly #outcomes = new Map<string, ListedOutcome>();
   readonly #pages = new WebSocketClients();
   #pendingLines: JournalLine[] = [];
   #timer: NodeJS.Timeout | undefined;
@@ -190,6 +198,7 @@ export class PageStream {
     this.#pages.add(page);
     const omitsBacklog = new URLSearchParams(url.split('?')[1]).has(OMITS_BACKLOG);
     void this.#sendHistory(page, { omitsBacklog });
+    for (const outcome of this.#outcomes.values()) this.#send(page, { kind: 'listed', outcome });
     let actions = 0;
     let second = 0;
     let openQueries = 0;
@@ -295,7 +304,7 @@ export class PageStream {
   }
 
   async #operate(
-    { token, operation, reason }: OperationRequest,
+    { token, operation, reason, label }: OperationRequest,
     onProgress: OperationOptions['onProgress'],
   ): Promise<Outcome> {
     const refuse = (text: string): Outcome => ({ status: 'refused', text, obstacles: [] });
@@ -306,12 +315,28 @@ export class PageStream {
     if (this.#openOperations >= OPEN_OPERATIONS_MAX)
       return refuse(`${OPEN_OPERATIONS_MAX} commands are unfinished; wait until one has ended`);
     this.#openOperations += 1;
+    this.#list(label, { status: 'sending', text: '', obstacles: [] });
+    const report = (progress: Outcome) => {
+      this.#list(label, progress);
+      onProgress(progress);
+    };
     const outcome = await this.#loadService().then(
-      (service) => service.operate(operation, { reason, onProgress }),
+      (service) => service.operate(operation, { reason, onProgress: report }),
       (error: Error) => refuse(error.message),
     );
     this.#openOperations -= 1;
+    this.#list(label, outcome);
     return outcome;
+  }
+
+  /** Sends an outcome to all clients, and retains it for those that connect later. */
+  #list(label: CommandLabel | undefined, progress: Outcome): void {
+    if (!label) return;
+    const outcome = { ...progress, ...label, atMs: Date.now() };
+    this.#outcomes.set(label.id, outcome);
+    const oldest = this.#outcomes.values().find(hasEnded);
+    if (oldest && this.#outcomes.size > OUTCOMES_MAX) this.#outcomes.delete(oldest.id);
+    for (const page of this.#pages) this.#send(page, { kind: 'listed', outcome });
   }
 
   /** Like the journal, a machine holds no secret, so reading it needs no token. */

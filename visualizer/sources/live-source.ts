@@ -8,6 +8,7 @@
 import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import type { Action, ActionKind } from '../model/actions.ts';
 import {
+  DISCONNECTED_OUTCOME,
   hasEnded,
   type Operation,
   type OperationOptions,
@@ -145,20 +146,19 @@ export class LiveSource implements Source, ServiceClient {
     }
   }
 
-  operate(operation: Operation, { reason, onProgress }: OperationOptions): Promise<Outcome> {
+  operate(operation: Operation, { onProgress, ...fields }: OperationOptions): Promise<Outcome> {
     const socket = this.#socket;
     if (socket?.readyState !== WebSocket.OPEN) {
       const text = 'the page is disconnected, so nothing was sent';
       return Promise.resolve({ status: 'refused', text, obstacles: [] });
     }
     const [ticket, token] = [++this.#lastTicket, this.#token ?? ''];
-    const message: ClientMessage = { kind: 'operate', ticket, token, operation, reason };
+    const message: ClientMessage = { kind: 'operate', ticket, token, operation, ...fields };
     socket.send(JSON.stringify(message));
     return new Promise((resolve) => {
       this.#pendingRequests.set(ticket, ({ outcome }) => {
-        const text = `${CONNECTION_LOST}, so the command may be in force. Look for it in the history`;
         if (outcome && !hasEnded(outcome)) onProgress(outcome);
-        else resolve(outcome ?? { status: 'unknown', text, obstacles: [] });
+        else resolve(outcome ?? DISCONNECTED_OUTCOME);
       });
     });
   }
@@ -228,6 +228,9 @@ export class LiveSource implements Source, ServiceClient {
       case 'outcome':
         this.#pendingRequests.get(message.ticket)?.(message);
         if (hasEnded(message.outcome)) this.#pendingRequests.delete(message.ticket);
+        return;
+      case 'listed':
+        listener.onOutcome?.(message.outcome);
         return;
       case 'acted':
       case 'answer':

@@ -6,7 +6,13 @@ import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import type { GroupForecast } from '../../protocol/district/status/signal-forecast.ts';
 import type { Action, ActionKind } from '../model/actions.ts';
 import type { ConvertedLogs } from '../model/event-log/logged-journal.ts';
-import type { Operation, OperationOptions, Operator, Outcome } from '../model/operations.ts';
+import type {
+  ListedOutcome,
+  Operation,
+  OperationOptions,
+  Operator,
+  Outcome,
+} from '../model/operations.ts';
 import type { Query, QueryAnswers, QueryKind } from '../model/queries.ts';
 import type { JournalSnapshot } from '../model/snapshot.ts';
 
@@ -34,6 +40,8 @@ export interface SourceListener {
   /** Reports the current time in milliseconds, which may be later than the last journal line. */
   onTimeAdvanced(atMs: number): void;
   onConnectionState(connection: ConnectionState): void;
+  /** Reports the progress of a command that any page of the same server has given. */
+  onOutcome?(outcome: ListedOutcome): void;
 }
 
 /** Controls the virtual time of an in-browser simulation. */

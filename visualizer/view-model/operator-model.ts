@@ -1,13 +1,16 @@
-/** What the user of the web UI may ask of a live district, and the outcomes of the user's commands. */
+/** What the user of the web UI may ask of a live district, and the outcomes of recent commands. */
 import { type ReadonlySignal, type Signal, signal } from '@preact/signals';
 import {
   findPermissionViolation,
   type RequiredPermission,
 } from '../../protocol/cluster/operator-limits.ts';
 import {
+  DISCONNECTED_OUTCOME,
   hasEnded,
+  type ListedOutcome,
   type Operation,
   type Operator,
+  OUTCOMES_MAX,
   type Outcome,
   permissionOf,
 } from '../model/operations.ts';
@@ -16,14 +19,11 @@ import type { ConnectionState, Currency, Source } from '../sources/source.ts';
 
 /** A new command leaves this many successful ones listed. The others stay until they are dismissed. */
 const DONE_MAX = 2;
+/** The server sends its outcomes again after a reload, so the tab stores the ids that it has dismissed. */
+const DISMISSED_KEY = 'greenwave-dismissed-outcomes';
+const DISMISSED_MAX = 4 * OUTCOMES_MAX;
 
-export interface TrackedOutcome extends Outcome {
-  readonly id: number;
-  /** The command, as the user has confirmed it. */
-  readonly title: string;
-  /** When this was known. An outcome is not updated once the command has ended. */
-  readonly atMs: number;
-}
+const loadDismissed = (): string[] => sessionStorage.getItem(DISMISSED_KEY)?.split(' ') ?? [];
 
 interface CommandOptions {
   readonly title: string;
@@ -40,12 +40,16 @@ interface PageState {
 /** A component that reads a getter or calls `may` is updated when the answer changes. */
 export class OperatorModel {
   /** Newest first. */
-  readonly outcomes: Signal<readonly TrackedOutcome[]> = signal([]);
+  readonly outcomes: Signal<readonly ListedOutcome[]> = signal([]);
   readonly #page: PageState;
-  #lastId = 0;
 
   constructor(page: PageState) {
     this.#page = page;
+    page.connection.subscribe(({ state }) => {
+      if (state !== 'lost') return;
+      for (const one of this.outcomes.peek())
+        if (!hasEnded(one)) this.list({ ...one, ...DISCONNECTED_OUTCOME, atMs: Date.now() });
+    });
   }
 
   get canQuery(): boolean {
@@ -79,27 +83,36 @@ export class OperatorModel {
     operation: Operation,
     { title, reason, onProgress }: CommandOptions,
   ): Promise<Outcome> {
-    const id = ++this.#lastId;
+    const label = { id: crypto.randomUUID(), title };
     const show = (outcome: Outcome) => {
-      const others = this.outcomes.peek().filter((one) => one.id !== id);
-      this.outcomes.value = [{ ...outcome, id, title, atMs: Date.now() }, ...others].sort(
-        (a, b) => b.id - a.id,
-      );
+      this.list({ ...outcome, ...label, atMs: Date.now() });
       onProgress?.(outcome);
     };
-    const done = this.outcomes.peek().filter(({ status }) => status === 'done');
-    for (const old of done.slice(DONE_MAX)) this.dismiss(old.id);
     show({ status: 'sending', text: '', obstacles: [] });
     const outcome: Outcome = (await this.#page.source.service?.operate(operation, {
       reason,
+      label,
       onProgress: show,
     })) ?? { status: 'refused', text: 'no district is connected', obstacles: [] };
     show(outcome);
     return outcome;
   }
 
-  dismiss(id: number): void {
-    this.outcomes.value = this.outcomes.peek().filter((one) => one.id !== id || !hasEnded(one));
+  /** Adds an outcome to `outcomes`, or replaces the earlier one of its command. */
+  list(outcome: ListedOutcome): void {
+    const listed = this.outcomes.peek();
+    const index = listed.findIndex(({ id }) => id === outcome.id);
+    if (index >= 0) this.outcomes.value = listed.with(index, outcome);
+    else if (!loadDismissed().includes(outcome.id)) {
+      this.outcomes.value = [outcome, ...listed].slice(0, OUTCOMES_MAX);
+      const done = listed.filter(({ status }) => status === 'done');
+      for (const old of done.slice(DONE_MAX)) this.dismiss(old.id);
+    }
+  }
+
+  dismiss(id: string): void {
+    sessionStorage.setItem(DISMISSED_KEY, [...loadDismissed(), id].slice(-DISMISSED_MAX).join(' '));
+    this.outcomes.value = this.outcomes.peek().filter((one) => one.id !== id);
   }
 
   get #isConnected(): boolean {

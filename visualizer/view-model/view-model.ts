@@ -16,6 +16,7 @@ import type { Episode } from '../model/episode-view.ts';
 import type { GuidedAction } from '../model/guide/guided-actions.ts';
 import { OutcomeTracker } from '../model/guide/outcome-tracker.ts';
 import { History, RETENTION_MS } from '../model/history.ts';
+import type { ListedOutcome } from '../model/operations.ts';
 import type { JournalSnapshot } from '../model/snapshot.ts';
 import type { ConnectionState, Currency, Source, SourceListener } from '../sources/source.ts';
 import { setTimeZone } from './format.ts';
@@ -148,6 +149,10 @@ export class ViewModel implements SourceListener {
   onLines(lines: readonly JournalLine[]): void {
     this.#history?.append(lines);
     this.#isStale = true;
+  }
+
+  onOutcome(outcome: ListedOutcome): void {
+    this.operator.list(outcome);
   }
 
   onTimeAdvanced(atMs: number): void {

@@ -53,3 +53,25 @@ test('an alarm that concerns no signal is listed apart', () => {
     { unacknowledged: ['stranger'] },
   ]);
 });
+
+test('an order has a warning only while its node is silent or its lamp driver is lost', () => {
+  const district = createEmptyView('town', { intersections: [crossroad(1)], links: [] });
+  district.orders = [{ intersection: 'x1', order: 'flash' }];
+  const alarm = { t: 2, node: 'n1', kind: 'alarm', alarm: 'lampsLost', about: 'x1' } as const;
+  const lines: JournalLine[] = [
+    seen('n1'),
+    { ...alarm, standing: 'raised' },
+    { ...alarm, standing: 'ended' },
+    { t: 3, node: 'n1', kind: 'seen', by: 'watch', standing: 'gone' },
+  ];
+  const warnings = lines.map((line) => {
+    applyLine(district, line);
+    return buildSignalTable(district, district.t).rows[0]?.orderWarning;
+  });
+  expect(warnings).toEqual([
+    undefined,
+    expect.stringContaining('the lamp driver is lost'),
+    undefined,
+    expect.stringContaining('Not confirmed'),
+  ]);
+});

@@ -63,6 +63,7 @@ export const OrdersCell = ({ model, row, t }: RowProps) => {
           )}
         </div>
       ))}
+      {row.orderWarning && <p class="bad">{row.orderWarning}</p>}
       {preemptions.map((preemption) => (
         <div key={preemption.group} class="item">
           <strong class="warn">{formatPreemption(preemption)}</strong>

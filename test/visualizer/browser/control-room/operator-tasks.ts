@@ -110,7 +110,8 @@ export const testOperatorFaults = (room: ControlRoom): void => {
     const flash = await confirm(page, 'Set x3 to flash until further notice');
     expect(await readOutcome(acknowledged)).toMatch(/^Done .* confirmed by n3\./);
     await expectRow(page, 'x3').toContain('acknowledged by ann');
-    expect(await readOutcome(flash)).toMatch(/^Pending .* stays in force.* lamp driver/);
+    expect(await readOutcome(flash)).toMatch(/^Pending .* was in force then.* lamp driver/);
+    await expectRow(page, 'x3').toContain('The lamps do not follow it');
     expect(errors).toEqual([]);
   });
 
