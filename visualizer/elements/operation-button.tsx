@@ -1,13 +1,17 @@
 /**
  * A button that gives an operator's command after a confirmation. It is not rendered unless the user
- * may give that command now, so an open confirmation closes when the page disconnects.
+ * may give that command now, so an open confirmation closes, with a notice, when the page disconnects.
  */
 import type { ComponentChildren } from 'preact';
 import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { AUDIT_REASON_CHARS_MAX } from '../../protocol/cluster/audit.ts';
 import type { Operation, Outcome } from '../model/operations.ts';
 import type { ViewModel } from '../view-model/view-model.ts';
+import { useFocusFallback } from './use-focus-fallback.ts';
 import './operation.css';
+
+const WITHDRAWN =
+  'Nothing was sent: the situation changed while you were confirming the command. Check the present state.';
 
 interface Props {
   readonly model: ViewModel;
@@ -31,9 +35,11 @@ export const OperationButton = (props: Props) =>
 
 const PermittedButton = (props: Props) => {
   const [isOpen, setIsOpen] = useState(false);
+  const button = useFocusFallback<HTMLButtonElement>();
   return (
     <>
       <button
+        ref={button}
         type="button"
         title={props.hint ?? props.title}
         aria-haspopup="dialog"
@@ -55,7 +61,13 @@ const Confirmation = (props: Props & { readonly onClose: () => void }) => {
   const dialog = useRef<HTMLDialogElement>(null);
   const [reason, setReason] = useState('');
   const titleId = useId();
-  useLayoutEffect(() => dialog.current?.showModal(), []);
+  useLayoutEffect(() => {
+    const element = dialog.current;
+    element?.showModal();
+    return () => {
+      if (element?.open) model.notice.value = { text: WITHDRAWN, isError: true };
+    };
+  }, [model]);
   const confirm = (event: Event) => {
     event.preventDefault();
     dialog.current?.close();
