@@ -15,6 +15,8 @@ export interface PreemptionView {
   readonly group: string | undefined;
   /** A call is `waiting` if it is due, but its intersection does not serve it. */
   readonly status: 'active' | 'waiting' | 'upcoming';
+  /** Set if only the node reports it, and the journal has no call for it. */
+  readonly isReportedOnly?: true;
   /** The neighbouring intersections on the route. */
   readonly previous?: string | undefined;
   readonly next?: string | undefined;
@@ -91,7 +93,7 @@ export const listPreemptions = (district: DistrictView, t: number): PreemptionVi
     const isPreempted = control?.mode === 'preempted' || (control?.mode === 'monitoring' && own);
     const isKnown = called.some((one) => one.intersection === intersection);
     if (intersection === undefined || !isPreempted || isKnown) return [];
-    return [{ intersection, group: own?.group, status: 'active' }];
+    return [{ intersection, group: own?.group, status: 'active', isReportedOnly: true }];
   });
   return [...reported, ...called];
 };

@@ -31,6 +31,8 @@ export const queryTable = {
   }),
   /** Says when the plan that runs by hand ends, if it has a duration. */
   planEnd: Type.Object({}),
+  /** Asks the nodes of a signal which preemption they serve. */
+  servedPreemption: Type.Object({ intersection: nameSchema }),
   timingSheet: Type.Object({ intersection: nameSchema }),
   /** Computes the result of an edit, and commits nothing. */
   timingPreview: timingEditSchema,
@@ -46,6 +48,11 @@ export interface QueryAnswers {
   eventLog: string;
   midnightPlans: readonly Plan[];
   planEnd: { readonly untilMs?: number | undefined };
+  servedPreemption: {
+    readonly group: string | undefined;
+    /** The call of a `district` can be cancelled. Absent if the source is unknown. */
+    readonly source: 'cabinet' | 'district' | undefined;
+  };
   timingSheet: { reading: Reading; blocks: SheetBlock[]; timings: EditableTiming[] };
   timingPreview: EditPreview;
   history: Listing<EntryRow>;

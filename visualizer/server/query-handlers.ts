@@ -20,6 +20,23 @@ export interface QueryContext {
   readonly signal: AbortSignal;
 }
 
+const REPORT_WAIT_MS = 2_000;
+
+type Call = { readonly id: string; readonly group: string };
+
+/** Without a node's report, a call in the replicated state can still be cancelled. */
+export const describeServedCall = (
+  reported: Call | undefined,
+  committed: readonly Call[],
+): QueryAnswers['servedPreemption'] => {
+  const isCommitted = committed.some(({ id }) => id === (reported?.id ?? id));
+  if (isCommitted) return { group: reported?.group, source: 'district' };
+  return {
+    group: reported?.group,
+    source: reported?.id.startsWith('local:') ? 'cabinet' : undefined,
+  };
+};
+
 const logClients = new WeakMap<Observer['node'], EventLogClient>();
 
 const handlers: {
@@ -41,6 +58,19 @@ const handlers: {
   planEnd: (_, { session }) => ({ untilMs: session.state().planExpiry?.untilMs }),
   planNames: (_, { district, session }) =>
     readAgreedPlans({ state: session.state(), district }).plans.map(({ id }) => id),
+  servedPreemption: async ({ intersection }, { observer, session }) => {
+    const readCall = () =>
+      session
+        .nodesAt(intersection)
+        .flatMap((node) => session.reports.byNode.get(node)?.preemption ?? [])[0];
+    observer.survey(REPORT_WAIT_MS);
+    await session.waitUntil(() => readCall() !== undefined, REPORT_WAIT_MS);
+    const calls = session.state().preemptions ?? [];
+    return describeServedCall(
+      readCall(),
+      calls.filter((one) => one.intersection === intersection),
+    );
+  },
   timingSheet: answerTimingSheet,
   timingPreview: (edit, { district, session }) =>
     previewTimingEdit({ state: session.state(), district }, edit),

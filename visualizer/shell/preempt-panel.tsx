@@ -8,7 +8,7 @@ import { type DistrictView, formatIntersection } from '../model/district-view.ts
 import { computeCallS } from '../model/guide/guided-actions.ts';
 import { listPreemptions } from '../model/preemptions.ts';
 import type { ViewModel } from '../view-model/view-model.ts';
-import { CancelPreemptionButton } from '../views/signals/cancel-preemption-button.tsx';
+import { PreemptionItem } from '../views/signals/preemption-item.tsx';
 
 /** Maximum route length allowed by the schema of the `preempt` action. */
 const STOPS_MAX = 30;
@@ -67,7 +67,7 @@ export const PreemptPanel = ({ model, district, intersection }: Props) => {
         </button>
       </div>
       {preemptions.map((preemption) => (
-        <CancelPreemptionButton
+        <PreemptionItem
           key={preemption.group}
           model={model}
           preemption={preemption}

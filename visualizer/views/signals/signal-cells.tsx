@@ -4,11 +4,10 @@ import { isControlOrder } from '../../../protocol/district/log/operator-orders.t
 import { formatOverride } from '../../../protocol/district/log/order-text.ts';
 import { formatNames } from '../../../protocol/list-text.ts';
 import { OperationButton } from '../../elements/operation-button.tsx';
-import { formatPreemption } from '../../model/preemptions.ts';
 import type { SignalAlarm, SignalRow } from '../../model/signal-rows.ts';
 import { formatExpiry } from '../../view-model/format.ts';
 import type { ViewModel } from '../../view-model/view-model.ts';
-import { CancelPreemptionButton } from './cancel-preemption-button.tsx';
+import { PreemptionItem } from './preemption-item.tsx';
 
 export interface RowProps {
   readonly model: ViewModel;
@@ -65,10 +64,12 @@ export const OrdersCell = ({ model, row, t }: RowProps) => {
       ))}
       {row.orderWarning && <p class="bad">{row.orderWarning}</p>}
       {preemptions.map((preemption) => (
-        <div key={preemption.group} class="item">
-          <strong class="warn">{formatPreemption(preemption)}</strong>
-          <CancelPreemptionButton model={model} preemption={preemption} label={label} />
-        </div>
+        <PreemptionItem
+          key={preemption.group}
+          model={model}
+          preemption={preemption}
+          label={label}
+        />
       ))}
     </td>
   );
