@@ -19,6 +19,6 @@ test.each([
   [0, 200, null, 'invalid'],
 ])('explains offset %s and split %s in the cycle %s', (offsetS, splitS, cycleS, text) => {
   const edit = { offsetS, splits: [{ phase: '4', splitS }] };
-  const timing = { cycleS, splits: [{ phase: '4', splitS: 30 }] };
+  const timing = { cycleS, splits: [{ phase: '4', splitS: 30, stages: ['4'] }] };
   expect(explainProblem('invalid', edit, timing)).toBe(text);
 });
