@@ -38,22 +38,6 @@ test('a signal whose node has gone shows no mode, and needs attention', () => {
   ]);
 });
 
-test('each signal of one outage offers to acknowledge only its own node', () => {
-  const { rows, otherAlarms } = buildTable(lost('n1', 'n2'), lost('n1', 'n10'));
-  expect(rows.map(({ alarms }) => alarms.map((one) => one.unacknowledged))).toEqual([
-    [],
-    [['n2']],
-    [['n10']],
-  ]);
-  expect(otherAlarms).toEqual([]);
-});
-
-test('an alarm that concerns no signal is listed apart', () => {
-  expect(buildTable(lost('n1', 'stranger')).otherAlarms).toMatchObject([
-    { unacknowledged: ['stranger'] },
-  ]);
-});
-
 test('an order has a warning only while its node is silent or its lamp driver is lost', () => {
   const district = createEmptyView('town', { intersections: [crossroad(1)], links: [] });
   district.orders = [{ intersection: 'x1', order: 'flash' }];
@@ -73,5 +57,21 @@ test('an order has a warning only while its node is silent or its lamp driver is
     expect.stringContaining('the lamp driver is lost'),
     undefined,
     expect.stringContaining('Not confirmed'),
+  ]);
+});
+
+test('each signal of one outage offers to acknowledge only its own node', () => {
+  const { rows, otherAlarms } = buildTable(lost('n1', 'n2'), lost('n1', 'n10'));
+  expect(rows.map(({ alarms }) => alarms.map((one) => one.unacknowledged))).toEqual([
+    [],
+    [['n2']],
+    [['n10']],
+  ]);
+  expect(otherAlarms).toEqual([]);
+});
+
+test('an alarm that concerns no signal is listed apart', () => {
+  expect(buildTable(lost('n1', 'stranger')).otherAlarms).toMatchObject([
+    { unacknowledged: ['stranger'] },
   ]);
 });
