@@ -38,6 +38,28 @@ test('a signal whose node has gone shows no mode, and needs attention', () => {
   ]);
 });
 
+test('an order has a warning only while its node is silent or its lamp driver is lost', () => {
+  const district = createEmptyView('town', { intersections: [crossroad(1)], links: [] });
+  district.orders = [{ intersection: 'x1', order: 'flash' }];
+  const alarm = { t: 2, node: 'n1', kind: 'alarm', alarm: 'lampsLost', about: 'x1' } as const;
+  const lines: JournalLine[] = [
+    seen('n1'),
+    { ...alarm, standing: 'raised' },
+    { ...alarm, standing: 'ended' },
+    { t: 3, node: 'n1', kind: 'seen', by: 'watch', standing: 'gone' },
+  ];
+  const warnings = lines.map((line) => {
+    applyLine(district, line);
+    return buildSignalTable(district, district.t).rows[0]?.orderWarning;
+  });
+  expect(warnings).toEqual([
+    undefined,
+    expect.stringContaining('the lamp driver is lost'),
+    undefined,
+    expect.stringContaining('Not confirmed'),
+  ]);
+});
+
 test('each signal of one outage offers to acknowledge only its own node', () => {
   const { rows, otherAlarms } = buildTable(lost('n1', 'n2'), lost('n1', 'n10'));
   expect(rows.map(({ alarms }) => alarms.map((one) => one.unacknowledged))).toEqual([
