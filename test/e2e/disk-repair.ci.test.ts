@@ -154,12 +154,15 @@ test('the checks of a nearly full disk leave its files as they are', async () =>
   const first = start('n1');
   await first.fact('replica.configured');
   await cutPower(first);
-  const before = readdirSync(join(disk, 'n1'));
+  // The alarm history is no part of the store, and records this failure too.
+  const listFiles = () =>
+    readdirSync(join(disk, 'n1')).filter((name) => !name.startsWith('ALARMS'));
+  const before = listFiles();
   writeFileSync(join(disk, 'spare'), Buffer.alloc(8 * 1024));
   fill();
   rmSync(join(disk, 'spare'));
   const node = start('n1');
   await node.until('the alarm', () => hasFailedStore(node));
   await sleep(5_000);
-  expect(readdirSync(join(disk, 'n1'))).toEqual(before);
+  expect(listFiles()).toEqual(before);
 });
