@@ -81,7 +81,7 @@ test('a recording shows overrides and alarms as text, and says what it lacks', a
   const file = { name: 'town.ndjson', mimeType: 'text/plain', buffer: Buffer.from(journal) };
   await page.setInputFiles('input[type=file]', file);
   await page.getByText(`given by: ${MARKUP}`).waitFor();
-  expect(await page.locator('.notices').innerText()).toContain(`${MARKUP} at x1 has failed`);
+  expect(await page.locator('.notices').innerText()).toContain(`${MARKUP} at ${node} has failed`);
   expect(await findPicker(page).textContent()).toBe(`${id} ${MARKUP}`);
   expect(await page.getByText('There is no intersection').count()).toBe(0);
   expect(await page.locator('.intersection-view img').count()).toBe(0);

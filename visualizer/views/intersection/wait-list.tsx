@@ -56,7 +56,7 @@ export const WaitList = ({ waits, onSeek }: Props) => {
   if (waits.length === 0) return <p class="faint">No call was recorded in this time.</p>;
   const longest = waits.toSorted((a, b) => b.toMs - b.fromMs - (a.toMs - a.fromMs));
   return (
-    <div class="scrolled green-list">
+    <div class="scrolled wait-list">
       <table>
         <thead>
           <tr>
