@@ -273,5 +273,6 @@ export const statusReaders: StatusReaders = {
     const startup = stateOf('startup');
     return startup?.context.intersection ? reportStatus(startup) : undefined;
   },
-  cycle: (stateOf) => stateOf('phases')?.context.mode.cycle,
+  // A node that steers a controller of another make has no context in `phases`.
+  cycle: (stateOf) => stateOf('phases')?.context?.mode.cycle,
 };

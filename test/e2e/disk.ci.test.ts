@@ -90,7 +90,7 @@ test('when the disk fills up, the node reports it once, stops voting, and contin
   );
   await greenAfter(node, from);
   const diskErrors = node.lines.filter(
-    (line) => line.kind === 'error' && /disk is full/.test(line.message),
+    (line) => line.kind === 'error' && /stopped voting: the disk is full/.test(line.message),
   );
   expect(diskErrors).toHaveLength(1);
   expect(node.code).toBeUndefined();

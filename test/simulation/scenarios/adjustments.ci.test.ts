@@ -46,7 +46,7 @@ const createSignal = ({ programs: _, ...signal }: Intersection, k: number): Inte
   };
 };
 
-/** A platoon takes 20 s to the next signal, and meets its red there. */
+/** A platoon takes 20 s to the next signal, and meets its amber there, which costs delay and risk. */
 const district: District = {
   ...base,
   intersections: base.intersections.map(createSignal),
@@ -62,7 +62,7 @@ const district: District = {
     {
       id: 'day',
       cycleS: CYCLE_S,
-      intersections: [0, 50, 40].map((offsetS, k) => ({
+      intersections: [0, 2, 4].map((offsetS, k) => ({
         id: `x${k + 1}`,
         offsetS,
         coordinated: ['EW'],
@@ -121,7 +121,7 @@ test('the signals reach the leader’s offsets safely, and keep them alone and a
   city.start();
   await runFor(9);
   const leader = leaderOf(city) ?? '';
-  expect(readTimings(leader).map(({ offsetS }) => offsetS)).toEqual([0, 50, 40]);
+  expect(readTimings(leader).map(({ offsetS }) => offsetS)).toEqual([0, 2, 4]);
   expectInStep(readTimings(leader));
   await runFor(6);
   const timings = readTimings(leader);
