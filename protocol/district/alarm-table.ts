@@ -160,7 +160,7 @@ export const alarmTable = {
     text: 'has a lamp driver that is too old for the override',
     meaning: 'The lamp driver cannot carry out the active flash or dark override.',
     action:
-      '[Upgrade](../operate/installation.md#upgrade) the driver. Until then, the lamps show the fail-safe flash, not the override.',
+      '[Upgrade](../operate/upgrade.md#5-restart-the-lamp-drivers) the driver. Until then, the lamps show the fail-safe flash, not the override.',
   },
   entriesLost: {
     ...clusterAlarms.entriesLost,
@@ -197,7 +197,7 @@ export const alarmTable = {
     meaning:
       'The lamp driver lacks or has rejected the fallback cycle, so a node failure causes flashing.',
     action:
-      '[Upgrade](../operate/installation.md#upgrade) the driver, or find out why it [rejects](#rejected-commands) the cycle.',
+      '[Upgrade](../operate/upgrade.md#5-restart-the-lamp-drivers) the driver, or find out why it [rejects](#rejected-commands) the cycle.',
   },
   hazardUnaccepted: {
     severity: 'urgent',

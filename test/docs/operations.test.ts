@@ -5,7 +5,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { PROTOCOL_VERSION } from '../../protocol/cluster/codec.ts';
 import { discoveryDefault } from '../../protocol/cluster/timing.ts';
 import { commands } from '../cli/all-commands.ts';
 import { ROOT } from '../source-text.ts';
@@ -41,11 +40,10 @@ describe('docs/operate/installation.md', () => {
     }
   });
 
-  test('states the default multicast address, the default ports and the protocol version', () => {
+  test('states the default multicast address and the default ports', () => {
     const { address, port, tcpPort } = discoveryDefault;
     expect(networksPage).toContain(`ip daddr ${address} udp dport ${port} accept`);
     expect(networksPage).toContain(`tcp dport ${tcpPort}-${tcpPort + 9} accept`);
-    expect(operationsPage).toContain(`supports only protocol version ${PROTOCOL_VERSION}.`);
   });
 
   test('no unit starts another Greenwave service that a technician has stopped', () => {

@@ -16,6 +16,7 @@ import { Container, findMissingForContainer, WAIT } from './container.ts';
 import { isSkipped } from './prerequisites.ts';
 
 const MANUAL = 'docs/operate/installation.md';
+const UPGRADE = 'docs/operate/upgrade.md';
 const TUTORIAL = 'docs/start/first-crossing.md';
 const LINES = { roadGreen: 22, walkGreen: 24, button: 5 };
 const STATUS = 'greenwave status /etc/greenwave/town.json --key-file admin.key';
@@ -239,7 +240,7 @@ describe.skipIf(isSkipped('the installation under systemd', findMissingForContai
 
         const before = await readInvocations(cabinet);
         await installArchive(cabinet);
-        await cabinet.run(findBlock(MANUAL, 'systemctl reenable'));
+        await cabinet.run(findBlock(UPGRADE, 'systemctl reenable'));
         expect(await readInvocations(cabinet)).toEqual(before);
         for (const unit of readdirSync(join(ROOT, 'systemd')))
           expect(await cabinet.run(`cat /etc/systemd/system/${unit}`)).toBe(
@@ -249,10 +250,10 @@ describe.skipIf(isSkipped('the installation under systemd', findMissingForContai
 
         const listRestarted = async () =>
           (await readInvocations(cabinet)).map((id, index) => id !== before[index]);
-        await cabinet.run(findBlock(MANUAL, 'try-restart greenwave-node'));
+        await cabinet.run(findBlock(UPGRADE, 'try-restart greenwave-node'));
         await vi.waitFor(() => cabinet.run(STATUS), WAIT);
         expect(await listRestarted()).toEqual([true, false, false, false]);
-        await cabinet.run(findBlock(MANUAL, 'try-restart greenwave-lamps'));
+        await cabinet.run(findBlock(UPGRADE, 'try-restart greenwave-lamps'));
         expect(await listRestarted()).toEqual([true, true, true, false]);
 
         // Nothing may depend on the previous release any more.

@@ -18,7 +18,7 @@ const listExportedNames = (source: string): string[] =>
     .flatMap(([, list, name = '']) => list?.split(',') ?? [name])
     .map((name) => name.trim().replace(/^(type )?(\w+ as )?/, ''));
 
-/** The exports whose removal has an upgrade step in the changelog. */
+/** The exports whose removal has an step in `docs/operate/upgrade.md`. */
 const REMOVED = ['modeMachine'];
 
 test.each([
