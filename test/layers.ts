@@ -1,6 +1,6 @@
 /**
  * Import rules between the top-level directories. `tidy.test.ts` enforces them, and
- * `docs/design/architecture.md` documents them.
+ * `docs/design/architecture.md` draws them.
  */
 
 interface Layer {

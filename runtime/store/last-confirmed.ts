@@ -2,7 +2,7 @@
  * Persists the sequence number of a store's last confirmed write in a separate file. LevelDB
  * silently drops an unreadable tail of its log, because a crash may have interrupted that write.
  * Only this number shows whether the dropped write had been confirmed, in which case peers rely on
- * the lost data.
+ * the lost data. If this file is damaged too, the loss of that write goes unnoticed.
  *
  * The file has two slots that are written alternately, so an interrupted write leaves the other
  * slot intact. Each slot occupies its own block and never grows, so an update costs one block write

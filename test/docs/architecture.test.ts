@@ -13,14 +13,24 @@ const guides = ['formats', 'gateways', 'runtime', 'simulation', 'studies', 'visu
 const codeIn = (text: string): string[] =>
   [...text.matchAll(/`([^`\n]+)`/g)].map(([, code = '']) => code);
 
-test('the layer table matches the enforced import rules', () => {
-  const rows = [...page.matchAll(/^\| `([a-z-]+)\/` \| .* \|([^|]*)\|$/gm)];
-  const shown = rows.map(([, folder = '', imports = '']) => [folder, codeIn(imports).sort()]);
-  const allowed = Object.entries(LAYERS).map(([folder, { imports, ports = [] }]) => [
-    folder,
-    [...imports, ...ports].sort(),
-  ]);
-  expect(Object.fromEntries(shown)).toEqual(Object.fromEntries(allowed));
+test('the layer table lists the layers of the enforced import rules', () => {
+  const folders = [...page.matchAll(/^\| `([a-z-]+)\/` \|/gm)].map(([, folder]) => folder);
+  expect(folders.sort()).toEqual(Object.keys(LAYERS).sort());
+});
+
+test('every arrow of the layer diagram is an import that the rules allow', () => {
+  const [, diagram = ''] = /flowchart TB\n([^`]*)/.exec(page) ?? [];
+  const arrows = diagram.split('\n').flatMap((line) => {
+    const steps = line.split('-->').map((step) => step.trim().split(' & '));
+    return steps.slice(1).flatMap((targets, k) => targets.map((to) => ({ sources: steps[k], to })));
+  });
+  expect(arrows.length).toBeGreaterThan(10);
+  for (const { sources = [], to } of arrows) {
+    for (const from of sources) {
+      const { imports = [], ports = [] } = LAYERS[from] ?? {};
+      expect([...imports, ...ports.map((port) => port.split('/')[0])], from).toContain(to);
+    }
+  }
 });
 
 test('every file and directory that they mention exists', () => {

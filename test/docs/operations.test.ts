@@ -50,7 +50,11 @@ describe('docs/operate/installation.md', () => {
     expect(units.join('\n')).not.toMatch(/^(Wants|Requires|BindsTo|Upholds)=.*greenwave/m);
   });
 
-  test('explains the systemd unit settings whose purpose is not obvious', () => {
+  test('the units explain the settings whose purpose is not obvious', () => {
+    const lines = units.join('\n').split('\n');
+    const { comments = [], settings = [] } = Object.groupBy(lines, (line) =>
+      line.startsWith('#') ? 'comments' : 'settings',
+    );
     for (const setting of [
       'TMPDIR',
       '--data',
@@ -64,8 +68,8 @@ describe('docs/operate/installation.md', () => {
       'SystemCallFilter',
       'SystemCallErrorNumber=EPERM',
     ]) {
-      expect(operationsPage).toContain(setting);
-      expect(units.join()).toContain(setting);
+      expect(comments.join()).toContain(setting.split('=')[0]);
+      expect(settings.join()).toContain(setting);
     }
   });
 });

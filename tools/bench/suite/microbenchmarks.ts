@@ -4,7 +4,7 @@ import { formatTwoDigits, summariseSamples } from '../statistics.ts';
 import { measureStepCosts } from '../step-cost.ts';
 import { type BenchRun, log } from './run.ts';
 
-/** Rejecting a datagram may cost at most twice as much as accepting one (`docs/operate/security.md`). */
+/** Rejecting a datagram may cost at most twice as much as accepting one. */
 export const benchAdmission = ({ table }: BenchRun): void => {
   log('message admission …');
   const costs = measureAdmissionCosts();
