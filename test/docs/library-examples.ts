@@ -1,4 +1,4 @@
-/** Extracts the example programs of docs/reference/library.md, each with its documented output. */
+/** Extracts the example programs of the library's pages, each with its documented output. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from '../source-text.ts';
@@ -12,13 +12,19 @@ export interface LibraryExample {
   readonly output: string;
 }
 
-export const libraryPage = readFileSync(join(ROOT, 'docs/reference/library.md'), 'utf8');
+export const LIBRARY_PAGES = ['library', 'leader-election', 'cluster-simulation'].map(
+  (name) => `docs/reference/${name}.md`,
+);
+
+export const libraryText = LIBRARY_PAGES.map((page) => readFileSync(join(ROOT, page), 'utf8')).join(
+  '',
+);
 
 /**
  * Each section has at most one example: a `ts` block directly followed by a `text` block with its
  * output.
  */
-export const libraryExamples: readonly LibraryExample[] = libraryPage
+export const libraryExamples: readonly LibraryExample[] = libraryText
   .split(/^## /m)
   .flatMap((section) => {
     const [title = ''] = section.split('\n');

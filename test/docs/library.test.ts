@@ -8,7 +8,7 @@ import { expect, test } from 'vitest';
 import * as library from '../../library/greenwave.ts';
 import { ROOT } from '../source-text.ts';
 import { blocksOf } from './blocks.ts';
-import { libraryExamples, libraryPage } from './library-examples.ts';
+import { LIBRARY_PAGES, libraryExamples, libraryText } from './library-examples.ts';
 import { manualPages } from './pages.ts';
 
 const projectSources = readdirSync(join(ROOT, 'examples/project'))
@@ -36,14 +36,14 @@ test("every code block that imports 'greenwave' is a tested program", () => {
   expect(blocks.filter((block) => !testedSources.includes(block))).toEqual([]);
 });
 
-test('every code block of library.md is a tested program', () => {
-  expect(blocksOf('docs/reference/library.md', '(?:ts|js)')).toEqual(
+test("every code block of the library's pages is a tested program", () => {
+  expect(LIBRARY_PAGES.flatMap((page) => blocksOf(page, '(?:ts|js)'))).toEqual(
     libraryExamples.map(({ source }) => source),
   );
 });
 
-test('every export and method that library.md mentions is used in a tested program', () => {
-  const prose = libraryPage.replace(/^```[\s\S]*?^```$/gm, '');
+test('every export and method that those pages mention is used in a tested program', () => {
+  const prose = libraryText.replace(/^```[\s\S]*?^```$/gm, '');
   const spans = [...prose.matchAll(/`([^`]+)`/g)].map(([, span = '']) => span);
   const exported = spans.filter((span) => Object.hasOwn(library, span));
   const calls = spans.flatMap((span) => span.match(/\.?\w+\(/g) ?? []);

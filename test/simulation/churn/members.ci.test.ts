@@ -1,4 +1,4 @@
-/** What `docs/reference/library.md` says about the stores, the roster and the limits of members. */
+/** What `docs/reference/leader-election.md` says about the stores, roster and limits of members. */
 
 import { expect, test } from 'vitest';
 import { MEMBERS_MAX } from '../../../protocol/cluster/log-commands.ts';

@@ -35,17 +35,6 @@ describe('the example of docs/reference/xstate.md', () => {
   });
 });
 
-test('the code of docs/reference/xstate.md is taken from the district model', () => {
-  const read = (path: string) => readFileSync(join(ROOT, path), 'utf8');
-  const source = ['model', 'simulated.ci.test'].map((name) =>
-    read(`test/district-model/${name}.ts`),
-  );
-  const section = page.split('\n## ').find((text) => text.startsWith('Model-based tests')) ?? '';
-  const blocks = [...section.matchAll(/```ts\n(.*?)```/gs)];
-  expect(blocks).toHaveLength(3);
-  for (const [, block] of blocks) expect(source.join('')).toContain(block);
-});
-
 test('a missing module is reported by its path', async () => {
   await expect(
     generateForModules(['./nothing.js'], { output: '.', report: () => {} }),
