@@ -10,7 +10,8 @@
  * - `maximum`: the maximum runs from the first conflicting call. Under a plan, the force-off applies.
  *
  * Only the waiting limit or a yellow trap may cut a green short. The run must have no
- * preemption or override, and the signal no overlap.
+ * preemption or override, and the signal no overlap. The oracle allows 1 s for the sensors' frames,
+ * and lets an estimate extend and call a phase that has an advance loop.
  */
 import {
   clip,
