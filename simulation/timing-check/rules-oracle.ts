@@ -1,5 +1,5 @@
 /**
- * An oracle for the signal timing rules of `docs/operate/signal-timing.md`. It reads only the lamp states
+ * An oracle for the timing rules of `docs/reference/signal-rules.md`. It reads only the lamp states
  * and the intersection. Unlike the safety checker, it also applies the rules that a file does not
  * state: the default intergreens and minimum red, derived opposing pairs, and walk before turn.
  */

@@ -7,9 +7,9 @@ import { blocksOf } from './blocks.ts';
 /** Returns the commands in a document, each on one line, without the program name and comments. */
 export const commandsOf = (page: string): string[] =>
   blocksOf(page, '\\w*').flatMap((block) =>
-    [...block.replaceAll(/\\\n */g, '').matchAll(/^(?:npx )?greenwave (.*?)(?: *#.*)?$/gm)].map(
-      ([, line = '']) => line,
-    ),
+    [
+      ...block.replaceAll(/\\\n */g, '').matchAll(/^(?:\$ )?(?:npx )?greenwave (.*?)(?: *#.*)?$/gm),
+    ].map(([, line = '']) => line),
   );
 
 /** Returns the `npm` and `npx` commands in the tables of a document, in their order. */

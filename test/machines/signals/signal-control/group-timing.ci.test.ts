@@ -1,4 +1,4 @@
-/** Tests the timing rules of docs/operate/signal-timing.md through the controller and the lamp driver. */
+/** Tests the timing rules of docs/reference/signal-rules.md through the controller and the lamp driver. */
 import { describe, expect, test } from 'vitest';
 import type { Control, Group, Intersection } from '../../../../protocol/district/district.ts';
 import { crossing, fromStages, runSignals, splits, vehicles } from './dual-ring.ts';
