@@ -2,6 +2,9 @@
  * Converts the timing of a Synchro file into programs for its SUMO network. It takes the same way as
  * `greenwave import` and `greenwave export`, and adds right turns on red and the numbers for event
  * logs.
+ *
+ * A right turn on red can fail to yield to the opposite protected left turn, because SUMO has only
+ * one right of way for each pair of movements.
  */
 
 import { exportPrograms, PRETIMED_CODE } from '../../formats/sumo/export/export-programs.ts';
