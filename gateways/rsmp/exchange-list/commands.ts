@@ -80,9 +80,7 @@ const table = {
     title: 'Traffic situation',
     operation: 'setTrafficSituation',
     level: 2,
-    how:
-      'Accepts only traffic situation 1, in which the leader selects the plan for all intersections ' +
-      'based on measured traffic.',
+    how: 'Accepts only traffic situation 1, in which the leader selects the plan.',
     arguments: {
       status: booleanArgument,
       ...securityCodeArgument,

@@ -334,7 +334,7 @@ export const statuses: Readonly<Record<string, StatusRow>> = {
   S0015: {
     componentKind: 'controller',
     title: 'Current traffic situation',
-    how: 'Always 1. The leader selects the plan for all intersections based on measured traffic.',
+    how: 'Always 1, in which the leader selects the plan.',
     values: { status: () => 1, source: sinceVersion('1.1', () => 'control_block') },
   },
   S0016: {
@@ -440,9 +440,7 @@ export const statuses: Readonly<Record<string, StatusRow>> = {
     componentKind: 'controller',
     needsDistrictState: true,
     title: 'Week time table',
-    how:
-      'The week time table set by M0016. By default, it is derived from the plan schedule in the ' +
-      'district file.',
+    how: 'The week time table set by M0016. By default, it is derived from the district’s schedule.',
     since: '1.0.13',
     values: { status: ({ timetable }) => formatWeekTable(timetable) },
   },
@@ -450,9 +448,7 @@ export const statuses: Readonly<Record<string, StatusRow>> = {
     componentKind: 'controller',
     needsDistrictState: true,
     title: 'Time tables',
-    how:
-      'The time tables set by M0017. By default, each distinct daily schedule in the district file is ' +
-      'one time table.',
+    how: 'The time tables set by M0017. By default, each distinct daily schedule is one time table.',
     since: '1.0.13',
     values: { status: ({ timetable }) => formatTimeTables(timetable) },
   },
@@ -581,7 +577,7 @@ export const statuses: Readonly<Record<string, StatusRow>> = {
   S0098: {
     componentKind: 'controller',
     title: 'Traffic parameters',
-    how: 'The intersection and its plans, as defined in the district file.',
+    how: 'The intersection, and the named plans of the district.',
     since: '1.0.15',
     values: {
       config: ({ parameters }) => parameters.base64,

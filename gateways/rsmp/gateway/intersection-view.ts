@@ -86,8 +86,8 @@ export class IntersectionView {
   readonly #options: ViewOptions;
   readonly #position = new PositionTracker();
   readonly #counts: TrafficCounts;
-  readonly #parameters: Controller['parameters'];
   readonly #forecasts = new Map<string, GroupForecast & { readonly atMs: number }>();
+  #parameters: (Controller['parameters'] & Pick<District, 'plans'>) | undefined;
   #mode: string | undefined;
   #stage: string | undefined;
   #lastRoute = 1;
@@ -106,12 +106,6 @@ export class IntersectionView {
     this.inputs = deriveInputs(own);
     this.reports = new NodeReports(nodesOf(intersection), options.now);
     this.#counts = new TrafficCounts(this.detectors, nowMs());
-    const text = canonicalJson({ intersection, plans: district.plans });
-    this.#parameters = {
-      base64: Buffer.from(text).toString('base64'),
-      sha256: createHash('sha256').update(text).digest('hex'),
-      sinceMs: nowMs(),
-    };
   }
 
   /** Records a message that the gateway has received from any node of the district. */
@@ -226,7 +220,7 @@ export class IntersectionView {
       priorities,
       bandTimeoutMinutes,
       version: `Greenwave ${VERSION}`,
-      parameters: this.#parameters,
+      parameters: this.#readParameters(),
       count: (interval) => this.#count(interval),
     };
   }
@@ -295,6 +289,19 @@ export class IntersectionView {
         : (isPreemption ? preempted : waiting).includes(group);
       return { number, isOn, isForced: forced !== undefined };
     });
+  }
+
+  /** Returns the intersection with the agreed plans, dated from when the gateway first read them. */
+  #readParameters(): Controller['parameters'] {
+    const { district, intersection, state, nowMs } = this.#options;
+    const { plans } = agreedPlansOf(state(), district);
+    const known = this.#parameters;
+    if (known?.plans === plans) return known;
+    const text = canonicalJson({ intersection, plans });
+    const sha256 = createHash('sha256').update(text).digest('hex');
+    const sinceMs = known?.sha256 === sha256 ? known.sinceMs : nowMs();
+    this.#parameters = { plans, base64: Buffer.from(text).toString('base64'), sha256, sinceMs };
+    return this.#parameters;
   }
 
   #routes(): number[] {
