@@ -35,7 +35,7 @@ const POLL_INTERVAL_MS = 10;
 /**
  * Runs a lamp test: lights every bulb combination, one signal group at a time, and reads the bulbs
  * back. Bulbs get the same 200 ms to respond as under a lamp driver. The test ends with all heads
- * red. No driver may control the same lamps during the test.
+ * red. It shows greens, so the road must be closed, and no driver may control the same lamps.
  *
  * @param intersection - The intersection. Only its signal groups are used.
  * @param hardware - The hardware to test.
