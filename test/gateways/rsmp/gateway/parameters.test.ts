@@ -15,7 +15,7 @@ const editOffsets = (site: SampleSite, offsetS: number) => {
     intersections: plan.intersections.map((one) => ({ ...one, offsetS })),
   }));
   site.nowMs += 60_000;
-  site.state = { ...site.state, planSet: { settings: [...toSettings({ plans })] } };
+  site.state = { ...site.state, planSet: { settings: [...toSettings({ plans })], files: [] } };
 };
 
 test('the parameters, their checksum and their date follow an edit of a named plan', () => {
