@@ -9,9 +9,12 @@ import { ROOT } from '../source-text.ts';
 import { manualPages, sourceGuides } from './pages.ts';
 
 const pages = ['README.md', 'CONTRIBUTING.md', ...manualPages, ...sourceGuides];
-const { scripts } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as {
-  readonly scripts: Readonly<Record<string, string>>;
-};
+const readScripts = (folder: string): Readonly<Record<string, string>> =>
+  JSON.parse(readFileSync(join(ROOT, folder, 'package.json'), 'utf8')).scripts;
+const scripts = readScripts('.');
+/** The page on lamps runs its scripts in the example project. */
+const scriptsOf = (page: string) =>
+  page === 'docs/connect/lamps.md' ? readScripts('examples/project') : scripts;
 
 /** Returns the inline code and code blocks of a Markdown file, split into individual commands. */
 const codeIn = (page: string): string[] => {
@@ -86,5 +89,5 @@ test('every npm script mentioned in the documentation exists', () => {
     }),
   );
   expect(named.length).toBeGreaterThan(20);
-  expect(named.filter(({ name }) => scripts[name] === undefined)).toEqual([]);
+  expect(named.filter(({ page, name }) => scriptsOf(page)[name] === undefined)).toEqual([]);
 });
