@@ -16,8 +16,16 @@ import type { ClusterAlarmKind } from '../protocol/cluster/alarm-rules.ts';
 import { newIncarnation, newStoreId } from './store/level-store.ts';
 import type { FindUnknown } from './store/newer-release.ts';
 import { isRetained, retainStore } from './store/retained-store.ts';
+import { StoreInUseError } from './store/store-errors.ts';
 import { isDirectoryStore, openStoreDirectory } from './store/store-opening.ts';
 import { canSucceed, succeedStore } from './store/store-repair.ts';
+
+/**
+ * A restart waits this long for a store that another process has locked. That process may be a
+ * second instance that has yielded to this one and is stopping, and then both would exit.
+ */
+const LOCK_WAIT_MS = 10_000;
+const LOCK_RETRY_MS = 500;
 
 /** Opens the store of the next incarnation. After a repair, that store is already open. */
 export type OpenStore = (previous?: PreviousIncarnation, repaired?: Store) => Promise<Store>;
@@ -91,11 +99,22 @@ export const runIncarnations = <Node extends ClusterNode, Legacy = never>(
     await opened?.close();
     incarnations.endRepair({ isRepaired: false });
   };
+  const openWhenFree = async (previous: PreviousIncarnation): Promise<Store> => {
+    const endMs = clock.now() + LOCK_WAIT_MS;
+    while (true) {
+      try {
+        return await open(previous, previous.isRepaired ? repaired : undefined);
+      } catch (error) {
+        if (!(error instanceof StoreInUseError) || clock.now() >= endMs) throw error;
+      }
+      await new Promise<void>((resolve) => clock.setTimeout(resolve, LOCK_RETRY_MS));
+    }
+  };
   const restart = async (previous: PreviousIncarnation) => {
     try {
       // The store must be closed before its directory can be reopened.
       await previous.store.close();
-      incarnations.start(await open(previous, previous.isRepaired ? repaired : undefined), create);
+      incarnations.start(await openWhenFree(previous), create);
     } catch (error) {
       incarnations.abortRestart();
       onError(error);

@@ -119,22 +119,29 @@ test('a node that is repeatedly superseded restarts three times, then reports a 
   await end();
 });
 
-test('a failure to start the next incarnation is reported', async () => {
-  const taken = await createStoreOpener(folder, expect.fail)();
-  const reports: unknown[] = [];
+/** Starts a node that restarts at once, and finds its store locked until `taken` is closed. */
+const restartWithLockedStore = async () => {
+  const open = createStoreOpener(folder, expect.fail);
+  const taken = await open();
+  const [reports, stores, refusals]: [unknown[], Store[], unknown[]] = [[], [], []];
   const town = new TestDistrict(1);
-  // Simulate another process that locks the store while the node is restarting.
+  const { district, clock } = town;
+  const lamps: OpenLamps = ({ incarnation }, { outlived }) => {
+    if (incarnation < FUTURE_INCARNATION) clock.setTimeout(() => outlived(FUTURE_INCARNATION), 1);
+    return { show: () => {}, leave: () => {}, close: () => {} };
+  };
   runIncarnations(
     { ...taken, close: async () => {} },
     {
-      open: createStoreOpener(folder, expect.fail),
+      clock,
+      open: (previous) =>
+        open(previous).catch((error: unknown) => {
+          refusals.push(error);
+          throw error;
+        }),
       onError: (error) => reports.push(error),
       create: (store, next) => {
-        const { district, clock } = town;
-        const lamps: OpenLamps = (_, { outlived }) => {
-          clock.setTimeout(() => outlived(FUTURE_INCARNATION), 1);
-          return { show: () => {}, leave: () => {}, close: () => {} };
-        };
+        stores.push(store);
         const transport = town.network.transport('n1');
         return createNode({
           id: 'n1',
@@ -148,9 +155,25 @@ test('a failure to start the next incarnation is reported', async () => {
       },
     },
   );
-  await vi.waitFor(() => {
-    town.run(100);
-    expect(reports).toEqual([expect.any(OperatorError)]);
-  }, 30_000);
+  const until = (holds: () => void) =>
+    vi.waitFor(() => {
+      town.run(500);
+      holds();
+    }, 30_000);
+  return { taken, reports, stores, refusals, until };
+};
+
+test('a failure to start the next incarnation is reported', async () => {
+  const { taken, reports, until } = await restartWithLockedStore();
+  await until(() => expect(reports).toEqual([expect.any(OperatorError)]));
   await taken.close();
+});
+
+test('a restart waits for the store of a second instance that is stopping', async () => {
+  const { taken, reports, stores, refusals, until } = await restartWithLockedStore();
+  await until(() => expect(refusals).not.toEqual([]));
+  await taken.close();
+  await until(() => expect(stores).toHaveLength(2));
+  expect(reports).toEqual([]);
+  await stores[1]?.close();
 });
