@@ -50,6 +50,11 @@ const computePresenceMs = (context: Context, now: number) => {
 export const isContactLost = ({ lastHeartbeatAt, timing }: Context, now: number) =>
   now - lastHeartbeatAt > timing.heartbeatTimeoutMs;
 
+type Instance = Pick<Context, 'incarnation' | 'store'>;
+
+const isNewer = (a: Instance, b: Instance): boolean =>
+  a.incarnation > b.incarnation || (a.incarnation === b.incarnation && a.store < b.store);
+
 /**
  * True if another member has this node's id and a higher incarnation number. This means that
  * the duplicate id was not detected when the nodes joined. If the incarnation numbers are
@@ -57,10 +62,18 @@ export const isContactLost = ({ lastHeartbeatAt, timing }: Context, now: number)
  * duplicate-id check.
  */
 export const isNewerDuplicate = (context: Context, event: Announce): boolean =>
-  isDuplicate(context, event) &&
-  event.phase === 'member' &&
-  (event.incarnation > context.incarnation ||
-    (event.incarnation === context.incarnation && event.store < context.store));
+  isDuplicate(context, event) && event.phase === 'member' && isNewer(event, context);
+
+/**
+ * True if a response to its challenge stops this member. An older node that was paused may respond
+ * to a challenge from the time of joining after this one has told it to stop. That response is void.
+ */
+export const isDecisiveResponse = (
+  context: Context,
+  event: InboundMessageOf<'membership.present'>,
+): boolean =>
+  isSelf(context, event.from) &&
+  (event.incarnation !== context.answeredIncarnation || isNewer(event, context));
 
 /**
  * True if another node with the same id was already a cluster member while this node was

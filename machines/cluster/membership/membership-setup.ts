@@ -20,6 +20,7 @@ import {
   buildDuplicateReport,
   isChallengerEstablished,
   isContactLost,
+  isDecisiveResponse,
   isDuplicate,
   isNewerDuplicate,
   replyToChallenge,
@@ -175,6 +176,10 @@ export const membershipSetup = setup({
     isFromOwnId: ({ context, event }) => {
       assertEvent(event, 'membership.present');
       return isSelf(context, event.from);
+    },
+    isDecisiveResponse: ({ context, event }) => {
+      assertEvent(event, 'membership.present');
+      return isDecisiveResponse(context, event);
     },
     isLeader: ({ context }) => context.leader === context.id,
     isElectedInLargeView: ({ context, event }) => {

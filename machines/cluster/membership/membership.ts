@@ -222,7 +222,7 @@ export const membershipMachine = membershipSetup.createMachine({
         ],
         'membership.present': {
           description: 'Another node with this id has answered the challenge.',
-          guard: 'isFromOwnId',
+          guard: 'isDecisiveResponse',
           target: 'duplicate',
           actions: 'reportDuplicate',
         },

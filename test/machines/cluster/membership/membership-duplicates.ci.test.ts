@@ -139,6 +139,25 @@ describe('with a duplicate node id,', () => {
     expect(challenge(BOUND_MS + 1, 8)).toEqual(['membership.duplicate']);
   });
 
+  test('exactly one of two nodes continues if their challenges cross', () => {
+    const plays = [1, 2].map((incarnation) => {
+      const input = inputOf({ store: `s${incarnation}`, incarnation });
+      const runner = new MachineRunner(membershipMachine, input);
+      runner.send({ type: 'wire.opened', ...address(incarnation) });
+      runner.pass(1_000);
+      return { runner, other: 3 - incarnation };
+    });
+    // The older one was paused, and answers only now what the newer one sent while it was joining.
+    for (const { runner, other } of plays) {
+      const store = `s${other}`;
+      const fields = { district: 'town', store, reply: address(other), presentMs: 0 };
+      const challenge = receivedFrom('n1', { type: 'membership.challenge', ...fields }, other);
+      expect(typesOf(runner.send(challenge))).toEqual(['membership.present']);
+      runner.send(receivedFrom('n1', { type: 'membership.present', store }, other));
+    }
+    expect(plays.map(({ runner }) => runner.value)).toEqual(['duplicate', { member: 'settled' }]);
+  });
+
   test.each([
     ['losing its leader', { type: 'election.lost', term: 1, reason: '' }],
     ['a pause of its host', { type: 'clock.jumped', byMs: 9_000 }],
