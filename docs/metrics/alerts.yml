@@ -178,7 +178,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The clock of {{ $labels.about }} differs from the majority time"
-          action: "Check the host's time synchronisation"
+          action: "Check the host's time synchronisation and time zone"
       - alert: GreenwaveOrderExpiryInDoubt
         expr: max without (acknowledged) (greenwave_alarm{alarm="orderExpiryInDoubt"}) == 1
         for: 1m

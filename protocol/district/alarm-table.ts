@@ -53,12 +53,13 @@ export const alarmTable = {
     subject: 'peer',
     lifetime: 'incarnation',
     owner: 'clocks',
-    causes: ['ahead', 'behind'],
+    causes: ['ahead', 'behind', 'zone'],
     rsmp: 'A0007',
     alert: 'GreenwaveClockDiffers',
     text: 'found that the clock of {about} differs from the majority time',
-    meaning: "The clock of that node's host differs from the majority time.",
-    action: 'Repair NTP or the clock battery of that host, whose clock is more than 30 s off.',
+    meaning: "The clock or the time zone of that node differs from the majority's.",
+    action:
+      'Repair NTP or the battery of a clock that is more than 30 s off, or correct `timeZone`.',
   },
   clockJumped: {
     severity: 'passing',

@@ -238,6 +238,9 @@ test('hosts with other time zone rules use those of the majority, also when cut 
   simulation.node('n1').file = { ...slowTown, timeZone: 'Europe/London' };
   simulation.restart('n1');
   await street.runUntil(1);
+  expect(simulation.ids.flatMap((id) => simulation.node(id).alarms)).toMatchObject([
+    { alarm: 'clockDiffers', about: 'n1', reason: expect.stringContaining('UTC+00:00') },
+  ]);
   street.cutAll();
   await street.runUntil(8);
   expect(await street.measureS(rush)).toEqual(onTime());

@@ -28,6 +28,14 @@ const send = (type: Message['type']): Input => ({
 });
 const elected = (leader: string): Input => ({ type: 'election.elected', leader, term: 2 });
 const clocks = (...faults: ClockFault[]) => view({ compareClocks: () => faults });
+const zones = (ownHours: number, baseHours: number): Input[] => [
+  { type: 'clock.sampled', host: { aheadMs: 0, zoneMs: ownHours * 3_600_000 } },
+  {
+    type: 'timebase.changed',
+    source: 'leader',
+    local: { aheadMs: 0, zoneMs: baseHours * 3_600_000 },
+  },
+];
 const judged = (findings: Partial<Findings>): Input => ({
   type: 'verifier.judged',
   findings: { refused: [], refusedOrders: [], revoked: [], ...findings },
@@ -111,6 +119,26 @@ export const watcherCases: Readonly<Record<keyof typeof nodeWatchers, readonly C
         5_000,
       ],
       '5 +clockDiffers n2, 10 +clockDiffers n2, 10 +clockJumped n1',
+    ],
+    [
+      'reports its own time zone once it has differed from the time base twice',
+      [{ type: 'membership.settled' }, ...zones(1, -7), 12_000, ...zones(-7, -7), 5_000],
+      '10 +clockDiffers n1, 15 -clockDiffers n1',
+    ],
+    [
+      'allows the time base a moment to follow daylight saving time',
+      [{ type: 'membership.settled' }, ...zones(2, 1), 6_000, ...zones(2, 2), 15_000],
+      '',
+    ],
+    [
+      'reports only the clock if its zone differs too',
+      [
+        { type: 'membership.settled' },
+        ...zones(2, 1),
+        clocks({ node: 'n1', fault: 'differs', byMs: 90_000 }),
+        16_000,
+      ],
+      '5 +clockDiffers n1',
     ],
   ],
   schedule: [
