@@ -7,7 +7,7 @@ import { addressFields, command, digest, milliseconds, text } from './event-fiel
 import { hashSchema, keyStatusSchema } from './key-records.ts';
 import { nameSchema, stateSchema, voterSchema } from './log-commands.ts';
 import { topologySchema } from './membership-messages.ts';
-import { leaderLossCodeSchema, suspicionCodeSchema } from './reason-codes.ts';
+import { failureCodeSchema, leaderLossCodeSchema, suspicionCodeSchema } from './reason-codes.ts';
 import { localClockSchema, timeSourceSchema } from './time-base.ts';
 import { timingSchema } from './timing.ts';
 
@@ -194,8 +194,8 @@ export const facts = {
   }),
   /** A message was received from a suspected peer, so the suspicion is cleared. */
   'detector.cleared': readBy('the web UI', { peer }),
-  /** The failure detector has declared a peer failed. */
-  'detector.failed': Type.Object({ peer, reason }),
+  /** The failure detector has declared a peer failed. `code` says why. */
+  'detector.failed': Type.Object({ peer, reason, code: Type.Optional(failureCodeSchema) }),
   /**
    * This node now monitors every peer (`mesh`, as at start-up), or exchanges heartbeats through the
    * leader (`star`) or with its neighbours on the hash ring (`ring`).

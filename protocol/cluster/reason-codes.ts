@@ -3,6 +3,8 @@ import { type Static, Type } from '../schema.ts';
 
 export const suspicionCodeSchema = Type.Enum(['heartbeatsOverdue', 'connectionRefused']);
 
+export const failureCodeSchema = Type.Enum(['heartbeatTimeout', 'connectionRefused', 'deadNotice']);
+
 /** The first five are a follower's reasons, the last three a leader's, and two apply to both. */
 export const leaderLossCodeSchema = Type.Enum([
   'leaderSuspected',
@@ -23,6 +25,7 @@ export const voteRefusalCodeSchema = Type.Enum(
 );
 
 export type SuspicionCode = Static<typeof suspicionCodeSchema>;
+export type FailureCode = Static<typeof failureCodeSchema>;
 export type VoteRefusalCode = Static<typeof voteRefusalCodeSchema>;
 export type LeaderLossCode = Static<typeof leaderLossCodeSchema>;
 

@@ -267,7 +267,7 @@ given('a node; membership.joined', `
     says detector.suspected {peer: a, reason: "connection refused: the process is not running, or a
       firewall rejects it", phi: 0, code: connectionRefused}
     says detector.failed {peer: a, reason: "connection refused: the process is not running, or a
-      firewall rejects it"}
+      firewall rejects it", code: connectionRefused}
     refusedBy = [[a, 1]]
   wait → stays
     says detector.suspected {peer: a, reason: "no heartbeat for 1038 ms, expected every 320 ± 80 ms,
@@ -514,10 +514,10 @@ given('a node; wire.opened; genesis.formed, no voters; membership.joined; member
     peers.a.lastAt = 960
   detector.vouch → stays; peers.a.lastAt = 960
   detector.obituary, peer c → stays
-    says detector.failed {peer: c, reason: "a reason (reported by a)"}
+    says detector.failed {peer: c, reason: "a reason (reported by a)", code: deadNotice}
   wire.lost, peer c, why refused → stays
     says detector.failed {peer: c, reason: "connection refused: the process is not running, or a
-      firewall rejects it"}
+      firewall rejects it", code: connectionRefused}
     refusedBy = [[c, 1]]
   election.elected → stays
     says clock.wake {id: detector:look, atMs: 1038.0789315287257}

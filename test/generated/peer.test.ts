@@ -82,7 +82,7 @@ given('an assigned peer', `
     says wire.send {to: a, message: detector.probe}
   peer.reportedDead → stays
   peer.reportedDead, silenceMs 1501 → failed
-    says detector.failed {peer: a, reason: a reason}
+    says detector.failed {peer: a, reason: a reason, code: deadNotice}
     is done
 `);
 
@@ -96,7 +96,7 @@ given('an assigned peer; peer.refused', `
   peer.responded → monitored.status.trusted; says detector.cleared {peer: a}
   peer.refused → failed
     says detector.failed {peer: a, reason: "connection refused: the process is not running, or a
-      firewall rejects it"}
+      firewall rejects it", code: connectionRefused}
     is done
   peer.silent → stays
   peer.silent, intervals 600 1000, silenceMs 1499 → stays
@@ -133,9 +133,11 @@ given('a doubted peer; peer.responded', `
   in unmonitored
   peer.refused → failed
     says detector.failed {peer: a, reason: "connection refused: the process is not running, or a
-      firewall rejects it"}
+      firewall rejects it", code: connectionRefused}
     is done
-  peer.reportedDead → failed; says detector.failed {peer: a, reason: a reason}; is done
+  peer.reportedDead → failed
+    says detector.failed {peer: a, reason: a reason, code: deadNotice}
+    is done
 `);
 
 given('an assigned peer; peer.refused; peer.silent, intervals 600 1000, silenceMs 1500', `
@@ -166,7 +168,7 @@ given('an assigned peer; peer.silent, intervals 600 1000, silenceMs 1500; peer.s
   peer.silent, intervals 600 1000, silenceMs 2899 → stays
   peer.silent, intervals 600 1000, silenceMs 2900 → failed
     says detector.failed {peer: a, reason: "no heartbeat for 2900 ms; no response to direct or
-      indirect probes"}
+      indirect probes", code: heartbeatTimeout}
     is done
 `);
 
@@ -181,6 +183,6 @@ given('an assigned peer; peer.refused; peer.silent, intervals 600 1000, silenceM
   peer.silent, intervals 600 1000, silenceMs 2899 → stays
   peer.silent, intervals 600 1000, silenceMs 2900 → failed
     says detector.failed {peer: a, reason: "no heartbeat for 2900 ms; no response to direct or
-      indirect probes"}
+      indirect probes", code: heartbeatTimeout}
     is done
 `);

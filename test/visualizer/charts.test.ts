@@ -9,7 +9,7 @@ import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import { createDistrict } from '../../simulation/district/generated-district.ts';
 import { History } from '../../visualizer/model/history.ts';
 import { inferTransitions, listActiveStates } from '../../visualizer/views/statecharts/activity.ts';
-import { charts } from '../../visualizer/views/statecharts/all-charts.ts';
+import { chartOf, charts } from '../../visualizer/views/statecharts/all-charts.ts';
 import {
   type Chart,
   flattenStates,
@@ -230,6 +230,37 @@ describe('the last transition', () => {
       /^RequestVote response/,
     );
     expect(describeLast(heard, leaderless)).toMatch(/^Heartbeat timeout/);
+  });
+
+  const monitored = (status: string, probe: string) => ({ monitored: { status, probe } });
+  test.each([
+    ['failed', 'connectionRefused', "The peer's process has exited."],
+    ['failed', 'heartbeatTimeout', 'The heartbeat timeout has passed.'],
+    ['failed', 'deadNotice', 'Dead notice, and this node has no recent message either.'],
+    ['unmonitored', undefined, ''],
+    [
+      monitored('trusted', 'none'),
+      undefined,
+      'The peer is alive: clears the suspicion. The peer is alive.',
+    ],
+  ])('of a peer to %j has one cause, given the code %s', (value, code, cause) => {
+    const state = { node: 'n1', kind: 'state', machine: 'peer:n2' };
+    const failure = (peer: string, code: string) => ({
+      t: 400,
+      node: 'n1',
+      kind: 'fact',
+      event: { type: 'detector.failed', peer, reason: '', code },
+    });
+    const lines = [
+      { ...state, t: 1, value: monitored('suspected', 'indirect') },
+      { ...state, t: 400, value },
+      ...(code ? [failure('n2', code)] : []),
+      failure('n3', 'deadNotice'),
+    ] as JournalLine[];
+    const { intersections, links } = createDistrict(2);
+    const history = new History({ name: '', streets: { intersections, links }, lines });
+    const position = { district: history.at(400), history };
+    expect(describeCause(findLastStep(chartOf('peer:n2'), 'n1', position)!)).toBe(cause);
   });
 
   test('is the one that a replay has reached, if the node enters its state again at the same time', () => {

@@ -4,7 +4,7 @@ import { leaderOf } from '../../visualizer/model/district-view.ts';
 import { History } from '../../visualizer/model/history.ts';
 import { createSnapshot, restoreView } from '../../visualizer/model/snapshot.ts';
 import { computeSuspicionLevels } from '../../visualizer/views/cluster/suspicion-level.ts';
-import { withPeerStates } from '../../visualizer/views/statecharts/peer-states.ts';
+import { findPeerReason, withPeerStates } from '../../visualizer/views/statecharts/peer-states.ts';
 import { listPeerSuspicions } from '../../visualizer/views/statecharts/peer-suspicion.ts';
 import { simulateJournal } from './simulated-journal.ts';
 
@@ -38,6 +38,13 @@ test("the detector's view keeps a failed peer until it returns", async () => {
     'peer:n2': { monitored: { status: 'trusted' } },
     'peer:n3': 'failed',
   });
+  const readReason = (t: number) =>
+    findPeerReason(history.at(t).nodes.get('n1') ?? expect.unreachable(), 'peer:n3');
+  expect([5_900, 12_900, 17_900].map(readReason)).toEqual([
+    undefined,
+    expect.stringMatching(/^no heartbeat for/),
+    undefined,
+  ]);
   // A page receives the state as JSON.
   const state = history.at(12_900);
   expect(restoreView(JSON.parse(JSON.stringify(createSnapshot(state)))).nodes).toEqual(state.nodes);

@@ -20,6 +20,7 @@ import {
 } from 'xstate';
 import { assert } from '../../../protocol/assert.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
+import type { FailureCode } from '../../../protocol/cluster/reason-codes.ts';
 import type { Timing } from '../../../protocol/cluster/timing.ts';
 import { lookUp } from '../../collections/immutable-map.ts';
 import { buildProbe, type MonitoringState } from './monitor-assignment.ts';
@@ -112,7 +113,7 @@ export const peerMachine = setup({
     }),
     reportFailure: emit(({ context: { peer }, event }): Emitted => {
       assertEvent(event, ['peer.silent', 'peer.refused', 'peer.reportedDead']);
-      return { type: 'detector.failed', peer, reason: formatFailureReason(event) };
+      return { type: 'detector.failed', peer, ...explainFailure(event) };
     }),
   },
 }).createMachine({
@@ -226,11 +227,14 @@ export const peerMachine = setup({
   },
 });
 
-const formatFailureReason = (event: Exclude<Events, { type: 'peer.responded' }>): string => {
-  if (event.type === 'peer.refused') return REFUSAL_REASON;
-  if (event.type === 'peer.reportedDead') return event.reason;
+const explainFailure = (
+  event: Exclude<Events, { type: 'peer.responded' }>,
+): { reason: string; code: FailureCode } => {
+  if (event.type === 'peer.refused') return { reason: REFUSAL_REASON, code: 'connectionRefused' };
+  if (event.type === 'peer.reportedDead') return { reason: event.reason, code: 'deadNotice' };
   const timeoutText = `no heartbeat for ${Math.round(event.silenceMs)} ms`;
-  return `${timeoutText}; no response to direct or indirect probes`;
+  const reason = `${timeoutText}; no response to direct or indirect probes`;
+  return { reason, code: 'heartbeatTimeout' };
 };
 
 /** Returns the state value that a peer's record stores. */

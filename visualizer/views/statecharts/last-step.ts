@@ -9,8 +9,9 @@ import { addReasonCode } from '../../../protocol/district/journal/reason-texts.t
 import type { DistrictView } from '../../model/district-view.ts';
 import type { History } from '../../model/history.ts';
 import { inferTransitions } from './activity.ts';
-import { type Chart, type ChartTransition, isTimer, listHandledEvents } from './chart.ts';
+import { type Chart, type ChartTransition, isTimer, isWithin, listHandledEvents } from './chart.ts';
 import { formatStateValue } from './implementation-names.ts';
+import { findFailureTrigger } from './peer-states.ts';
 
 export interface LastStep {
   readonly atMs: number;
@@ -78,11 +79,14 @@ export const findLastStep = (
   const lines = history
     .between(atMs - WINDOW_MS, shownMs + WINDOW_MS)
     .filter((line) => line.node === node);
+  // The detector mostly stops monitoring a peer without a transition, such as after its goodbye.
+  if (to === 'unmonitored') return { atMs, shownMs, from, to, taken: [] };
   const result = lines.findLast(isResult);
   if (!result)
     return { atMs, shownMs, from, to, taken: inferTransitions(chart, from, to, undefined) };
   const own = listOwnLines(lines, result, isState);
-  const trigger = findTrigger(own.slice(0, own.indexOf(result)), chart);
+  const trigger =
+    findFailureTrigger(chart.name, lines) ?? findTrigger(own.slice(0, own.indexOf(result)), chart);
   // Nothing that a timer triggers has a message as its cause.
   const transitions = chart.transitions.filter((one) => !(result.cause && isTimer(one)));
   const fitting = inferTransitions({ ...chart, transitions }, from, to, trigger);
@@ -142,8 +146,13 @@ const selectByEffects = (
   return fitting.length > 0 && !isChain ? fitting : transitions;
 };
 
+/** True if one event takes both transitions, in parallel regions. */
+const areConcurrent = (a: ChartTransition, b: ChartTransition): boolean =>
+  a.trigger === b.trigger && !isWithin(a.from, b.from) && !isWithin(b.from, a.from);
+
 /** Several transitions may fit what the journal recorded. */
 export const describeCause = ({ taken }: LastStep): string => {
   const descriptions = [...new Set(taken.map(({ description }) => description))];
-  return `${descriptions.length > 1 ? 'One or more of these: ' : ''}${descriptions.join(' ')}`;
+  const hasAlternatives = taken.some((a) => taken.some((b) => a !== b && !areConcurrent(a, b)));
+  return `${hasAlternatives && descriptions.length > 1 ? 'One or more of these: ' : ''}${descriptions.join(' ')}`;
 };

@@ -12,6 +12,7 @@ import { type Chart, listHandledEvents } from './chart.ts';
 import { formatStateValue } from './implementation-names.ts';
 import { describeCause, type LastStep } from './last-step.ts';
 import { MachineContext } from './machine-context.tsx';
+import { findPeerReason } from './peer-states.ts';
 import { TrailList } from './trail-list.tsx';
 
 interface Props {
@@ -38,6 +39,8 @@ export const MachineDetails = ({
   const handledEvents = new Set(
     chart.transitions.filter(({ from }) => active.has(from)).map(({ trigger }) => trigger),
   );
+  const view = playback.district.nodes.get(node);
+  const reason = view && findPeerReason(view, chart.name);
   return (
     <div class="chart-facts">
       <section aria-label="Last transition" class={hasSpotlight ? 'spotlight' : ''}>
@@ -60,8 +63,13 @@ export const MachineDetails = ({
             </p>
           </>
         ) : (
-          <p class="faint">{value === undefined ? 'The machine reports no state.' : 'None yet.'}</p>
+          !reason && (
+            <p class="faint">
+              {value === undefined ? 'The machine reports no state.' : 'None yet.'}
+            </p>
+          )
         )}
+        {reason && <p>Reason: {reason}</p>}
       </section>
       <MachineContext model={model} playback={playback} node={node} machine={chart.name} />
       <TrailList model={model} playback={playback} machine={chart.name} />

@@ -231,7 +231,12 @@ describe('a dead notice', () => {
   test('is accepted by a node with no newer information, and the reason includes the sender', () => {
     const emitted = district().send(obituary(monitors[0] ?? ''));
     expect(emitted).toEqual([
-      { type: 'detector.failed', peer: monitors[0], reason: 'silent (reported by n9)' },
+      {
+        type: 'detector.failed',
+        peer: monitors[0],
+        reason: 'silent (reported by n9)',
+        code: 'deadNotice',
+      },
     ]);
   });
 
