@@ -57,7 +57,12 @@ const Entries = ({ node: { children = [], omittedCount } }: { node: ValueNode })
   return (
     <ul>
       {shown.map((child) => (
-        <Entry key={child.key} node={child} isOpenAtFirst={unfolded.includes(child)} />
+        // A removed item of a list keeps its position, which another item now has.
+        <Entry
+          key={`${child.change === 'removed'} ${child.key}`}
+          node={child}
+          isOpenAtFirst={unfolded.includes(child)}
+        />
       ))}
       {shown.length < children.length && (
         <li>

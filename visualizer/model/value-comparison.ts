@@ -9,6 +9,7 @@ import {
   OMITTED,
   TRUNCATION,
 } from '../../xstate-tools/inspector-client/bounded-value.ts';
+import { alignLists } from './list-alignment.ts';
 
 export interface ValueNode {
   readonly key: string;
@@ -24,6 +25,12 @@ export interface ValueNode {
 }
 
 const SUMMARY_CHARS_MAX = 80;
+/** No string is truncated to less. */
+const IDENTITY_CHARS_MAX = 200;
+/** The labels of an array and a set. The keys of their entries are only positions. */
+const LIST_LABEL = /^(Array|\w*Set)\(\d+\)$/;
+/** The key of a map's entry is also a position, if its real key is an object. */
+const POSITION_KEY = /^entry \d+$/;
 
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null;
@@ -74,6 +81,37 @@ const isSameText = (a: string, b: string): boolean => {
   return second.endsWith(suffix) || suffix.includes(`(${wholeLength} `);
 };
 
+const isComplete = ({ omittedCount, children = [] }: ValueNode): boolean =>
+  omittedCount === 0 && children.every(isComplete);
+
+const formatContent = ({ text, children = [] }: ValueNode): string =>
+  `${text.slice(0, IDENTITY_CHARS_MAX)}{${children.map((one) => one.key + formatContent(one))}}`;
+
+/** An item of a list is recognised by its field `id`, or else by all of its content. */
+const identify = (item: ValueNode): string | undefined => {
+  const part = item.children?.find(({ key }) => key === 'id') ?? item;
+  return isComplete(part) ? formatContent(part) : undefined;
+};
+
+const isList = ({ text, children = [] }: ValueNode): boolean =>
+  LIST_LABEL.test(text) || children.every(({ key }) => POSITION_KEY.test(key));
+
+type EntryPair = readonly [before: ValueNode | undefined, after: ValueNode | undefined];
+
+const pairItems = (before: readonly ValueNode[], after: readonly ValueNode[]): EntryPair[] =>
+  alignLists(before.map(identify), after.map(identify)).map(([x = -1, y = -1]) => [
+    before[x],
+    after[y],
+  ]);
+
+const pairFields = (before: readonly ValueNode[], after: readonly ValueNode[]): EntryPair[] => {
+  const [earlier, later] = [before, after].map((all) => new Map(all.map((one) => [one.key, one])));
+  return [
+    ...after.map((one): EntryPair => [earlier?.get(one.key), one]),
+    ...before.filter(({ key }) => !later?.has(key)).map((one): EntryPair => [one, undefined]),
+  ];
+};
+
 /** Returns the current tree with the changes marked. It includes the entries that were removed. */
 export const markChanges = (current: ValueNode, previous: ValueNode): ValueNode => {
   const isReplaced =
@@ -82,18 +120,16 @@ export const markChanges = (current: ValueNode, previous: ValueNode): ValueNode 
     ? ({ change: 'replaced', previousText: summarise(previous) } as const)
     : {};
   if (!current.children || !previous.children) return { ...current, ...own };
-  const earlier = new Map(previous.children.map((child) => [child.key, child]));
-  const kept = current.children.map((child): ValueNode => {
-    const before = earlier.get(child.key);
-    earlier.delete(child.key);
-    if (before) return markChanges(child, before);
-    return previous.omittedCount > 0 ? child : { ...child, change: 'added' };
+  const isOrdered = isList(current) && isList(previous);
+  const pairs = (isOrdered ? pairItems : pairFields)(previous.children, current.children);
+  // An entry without a partner may have one among the omitted entries, which are the last of a list.
+  const lastPaired = isOrdered ? pairs.findLastIndex(([before, after]) => before && after) : -1;
+  const children = pairs.flatMap(([before, after], index): ValueNode | [] => {
+    if (before && after) return markChanges(after, before);
+    const isCertain = index < lastPaired || (after ? previous : current).omittedCount === 0;
+    if (after) return isCertain ? { ...after, change: 'added' } : after;
+    return before && isCertain ? { ...before, change: 'removed' } : [];
   });
-  const removed = current.omittedCount > 0 ? [] : [...earlier.values()];
-  const children = [
-    ...kept,
-    ...removed.map((child): ValueNode => ({ ...child, change: 'removed' })),
-  ];
   const change = children.some((child) => child.change) ? 'inside' : undefined;
   return { ...current, children, change, ...own };
 };

@@ -1,4 +1,5 @@
 /** Tests how `greenwave/inspect` converts data, together with the tree that reads the result. */
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { createActor, createMachine } from 'xstate';
 import {
@@ -127,6 +128,59 @@ test.each<[unknown, unknown, string[]]>([
     expect(listChanges(markChanges(toTree(after), toTree(before)))).toEqual(expected);
   },
 );
+
+const listMarks = (before: unknown, after: unknown): string[] =>
+  (markChanges(toTree(after), toTree(before)).children ?? []).flatMap((one) =>
+    one.change ? `${summarise(one)} ${one.change}` : [],
+  );
+const numbers = Array.from({ length: 5_000 }, (_, k) => k);
+const [keyA, keyB] = [{ a: 1 }, { b: 1 }];
+
+test.each<[string, unknown, unknown, string[]]>([
+  ['the first of an array', ['a', 'b', 'c'], ['b', 'c'], ['"a" removed']],
+  ['the first of a set', new Set([1, 2]), new Set([2]), ['1 removed']],
+  ['one that is inserted', [1, 2], [0, 1, 2], ['0 added']],
+  ['one that is replaced', [1, 2, 3], [1, 9, 3], ['9 replaced']],
+  ['one that has moved', [1, 2, 3], [3, 1, 2], ['3 added', '3 removed']],
+  ['the ends of a long queue', numbers, [...numbers.slice(1), -1], ['0 removed', '-1 added']],
+  [
+    'the first of a list that is cut',
+    rows,
+    rows.slice(1),
+    [`${summarise(toTree(rows[0]))} removed`],
+  ],
+  [
+    'those whose ids say so',
+    [{ id: 1 }, { id: 2, n: 0 }],
+    [{ id: 2, n: 1 }],
+    ['{id: 1} removed', '{id: 2, n: 1} inside'],
+  ],
+  [
+    'the first of a map with objects as keys',
+    new Map<object, number>([
+      [keyA, 1],
+      [keyB, 2],
+    ]),
+    new Map([[keyB, 2]]),
+    ['{key: {…}, value: 1} removed'],
+  ],
+])('the marked items of a list are %s', (_, before, after, expected) => {
+  expect(listMarks(before, after)).toEqual(expected);
+});
+
+test('the marks of a list lead from its earlier items to its current ones', () => {
+  const list = fc.array(fc.nat(3));
+  fc.assert(
+    fc.property(list, list, (before, after) => {
+      const items = markChanges(toTree(after), toTree(before)).children ?? [];
+      const listWithout = (mark: string) => items.filter(({ change }) => change !== mark);
+      expect(listWithout('removed').map(({ text }) => Number(text))).toEqual(after);
+      expect(listWithout('added').map((one) => Number(one.previousText ?? one.text))).toEqual(
+        before,
+      );
+    }),
+  );
+});
 
 test.each([
   [new Set(), new Set([1]), 'added'],
