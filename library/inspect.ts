@@ -1,7 +1,9 @@
 /** The entry point `greenwave/inspect` for Node.js and Bun. Its types also serve a browser. */
 // The program's tests may replace the global timers with fake ones.
 import { setTimeout } from 'node:timers';
+import { ignoreErrors } from '../protocol/ignore-errors.ts';
 import { BunWebSocket } from '../runtime/http/bun-websocket.ts';
+import { sendBlocking } from '../runtime/http/exit-websocket.ts';
 import { ServerCheck } from '../runtime/http/local-user.ts';
 import { SendingWebSocket } from '../runtime/http/sending-websocket.ts';
 import {
@@ -18,8 +20,8 @@ const Socket = process.versions['bun'] ? BunWebSocket : SendingWebSocket;
 /**
  * Sends actors to `greenwave inspect --accept-actors`. The inspector may start later, or restart.
  * All calls with the same `url` share one connection, which needs no closing: it keeps a program
- * alive for at most 1 s. A server gets nothing until it has identified itself as the inspector,
- * and on this host as the inspector of the same user.
+ * alive for at most 2 s, also if that fails before it has connected. A server gets nothing until it
+ * has identified itself as the inspector, and on this host as the inspector of the same user.
  *
  * @param options - The address of the inspector, if it is not `ws://127.0.0.1:8080`, and the
  * fields to redact.
@@ -45,13 +47,28 @@ export const createInspector = (options: InspectorOptions = {}): Inspect => {
     hasWarned = true;
     return false;
   };
+  const prepareHandshake = (address: URL) => {
+    const check = new ServerCheck(address);
+    const { url, headers } = check;
+    return { url, headers, accepts: (greeting: string) => accepts(check, greeting) };
+  };
   return connectInspector(options, {
-    connect: (url, listeners) => {
-      const check = new ServerCheck(url);
-      return new Socket(check.url, {
-        ...listeners,
-        headers: check.headers,
-        accepts: (greeting) => accepts(check, greeting),
+    connect: (address, listeners) => {
+      const { url, ...handshake } = prepareHandshake(address);
+      return new Socket(url, { ...listeners, ...handshake });
+    },
+    sendAtExit: (address, finish) => {
+      // A program that runs out of work has already waited for its first connection.
+      let hasWaited = false;
+      process.once('beforeExit', () => {
+        hasWaited = true;
+      });
+      process.once('exit', () => {
+        const texts = finish();
+        if (texts.length === 0 || hasWaited) return;
+        const { url, ...handshake } = prepareHandshake(address);
+        // An error here, such as a missing permission for workers, would replace the exit code.
+        ignoreErrors(() => sendBlocking(url, texts, handshake));
       });
     },
     schedule: (callback, delayMs) => void setTimeout(callback, delayMs).unref(),

@@ -1,4 +1,5 @@
-/** What the logic of a replicated actor, or of one of its children, tells an inspector. */
+/** What a replicated actor, its children and a member's own machines tell an inspector. */
+import type { InspectionEvent, Observer } from 'xstate';
 
 export interface ReplicationDetails {
   /** The id of this member. Only the replicated actor itself has it. */
@@ -13,3 +14,20 @@ export interface DescribedLogic {
   /** True for an event that brings a committed state, unlike one that is only sent to the cluster. */
   isCommitted(event: object): boolean;
 }
+
+type Inspect = (event: InspectionEvent) => void;
+
+const INTERNAL = 'greenwave$internal';
+
+/**
+ * Returns the options that inspect a member's own machines. They mark their inspection events, because
+ * they hold the application's data as JSON text, in which `redact` cannot find a field.
+ */
+export const inspectInternal = (
+  inspect: Observer<InspectionEvent> | Inspect | undefined,
+): { readonly inspect?: Inspect } => {
+  const next = typeof inspect === 'function' ? inspect : inspect?.next?.bind(inspect);
+  return next ? { inspect: (event) => next(Object.assign({ [INTERNAL]: true }, event)) } : {};
+};
+
+export const isInternal = (event: object): boolean => INTERNAL in event;

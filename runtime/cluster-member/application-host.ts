@@ -2,7 +2,7 @@
  * Hosts a node inside an application's process, and passes on its events and its warnings. The node
  * is a member of the application's own cluster, or observes another one.
  */
-import { type AnyActorRef, type InspectionEvent, type Observer, toObserver } from 'xstate';
+import type { AnyActorRef, InspectionEvent, Observer } from 'xstate';
 import type { ClusterNode } from '../../actors/node/cluster-node.ts';
 import { replayStoredLog } from '../../machines/cluster/consensus/stored-log.ts';
 import { memberStateMachine } from '../../machines/cluster/member/state-machine.ts';
@@ -11,6 +11,7 @@ import { ConfigError } from '../../protocol/assert.ts';
 import type { ClusterAlarmKind } from '../../protocol/cluster/alarm-rules.ts';
 import { clusterAlarms } from '../../protocol/cluster/alarm-rules.ts';
 import type { Fact } from '../../protocol/cluster/event.ts';
+import { inspectInternal } from '../../protocol/replication-details.ts';
 import { Type } from '../../protocol/schema.ts';
 import { type SchemaCheck, schemaCheck } from '../../protocol/schema-check.ts';
 import { findSchemaProblems } from '../../protocol/schema-problems.ts';
@@ -96,7 +97,6 @@ export const hostInApplication = async <Node extends ClusterNode, Legacy = never
 ): Promise<NodeHandle<Node>> => {
   const { id, data, onEvent, isReported, onError = console.error } = options;
   const events = createMemberEvents({ id, onEvent, onError, isReported });
-  const inspector = options.inspect && toObserver(options.inspect);
   const fail = (reason: string) => {
     events.loseLeader();
     // Deferred until the bus is idle. The store and the sockets are then free for another attempt.
@@ -133,7 +133,10 @@ export const hostInApplication = async <Node extends ClusterNode, Legacy = never
     supervisor = created;
     created.subscribe({ complete: events.loseLeader, error: events.loseLeader });
   };
-  const own = { onSupervisorCreated, ...(inspector?.next && { inspect: inspector.next }) };
+  const own = {
+    onSupervisorCreated,
+    ...inspectInternal(options.inspect),
+  };
   const started: Promise<NodeHandle<Node>> = startNode<ClusterAlarmKind, Node, Legacy>(host, {
     ...parts,
     create: (shared, io, legacy) => parts.create({ ...shared, ...own }, io, legacy),

@@ -1,8 +1,10 @@
 /** Wraps a member of an application's cluster as actor logic, for a machine to invoke. */
+
 import { type AnyEventObject, type CallbackActorLogic, createActor, fromCallback } from 'xstate';
 import { realClock } from '../../actors/bus/clock.ts';
 import { placeMember } from '../../actors/node/member-host.ts';
 import type { ClusterRequest } from '../../protocol/cluster/application-events.ts';
+import { inspectInternal } from '../../protocol/replication-details.ts';
 import { type JoinClusterOptions, startMember } from './join-cluster.ts';
 import { MemberExchange } from './member-exchange.ts';
 import { memberRoleMachine } from './member-role.ts';
@@ -38,7 +40,7 @@ export const clusterMember: CallbackActorLogic<
   const { options: input, host } = placeMember(self, given);
   const { cluster, id, inspect, onError = console.error } = input;
   const { clock = realClock } = host;
-  const role = createActor(memberRoleMachine, { input: { id }, ...(inspect && { inspect }) });
+  const role = createActor(memberRoleMachine, { input: { id }, ...inspectInternal(inspect) });
   const isTakingOffice = () => role.getSnapshot().matches('elected');
   const exchange = new MemberExchange({ id, clock, sendBack, onError, isTakingOffice });
   role.on('*', (event) => exchange.report(event));

@@ -17,6 +17,7 @@ import {
   type VersionReport,
 } from '../../protocol/cluster/replicated-actor.ts';
 import type { VoterStatus } from '../../protocol/quorum-status.ts';
+import { inspectInternal } from '../../protocol/replication-details.ts';
 import type { ClusterMemberInput } from '../cluster-member/cluster-member.ts';
 import { startMember } from '../cluster-member/join-cluster.ts';
 import { memberRoleMachine } from '../cluster-member/member-role.ts';
@@ -76,7 +77,7 @@ export const connect = (
   system: Partial<MemberHost>,
 ): Connection => {
   const { cluster, id, expect, inspect } = options;
-  const role = createActor(memberRoleMachine, { input: { id }, ...(inspect && { inspect }) });
+  const role = createActor(memberRoleMachine, { input: { id }, ...inspectInternal(inspect) });
   role.on('cluster.leading', ({ cluster, term }) => listeners.onLeading({ cluster, term }));
   role.on('cluster.following', ({ leader }) => listeners.onFollowing(leader));
   role.start();

@@ -18,7 +18,7 @@ import { primaryMachine } from '../../machines/cluster/replicated-actor/primary.
 import { senderMachine } from '../../machines/cluster/replicated-actor/sender.ts';
 import type { ActorState, Batch, Fault } from '../../protocol/cluster/replicated-actor.ts';
 import { messageOf } from '../../protocol/error-message.ts';
-import type { ReplicationDetails } from '../../protocol/replication-details.ts';
+import { inspectInternal, type ReplicationDetails } from '../../protocol/replication-details.ts';
 import type { ActorKeys } from './actor-keys.ts';
 import { type CommittedActor, CommittedActors, isEcho } from './committed-actors.ts';
 import type { FencingToken } from './fencing-token.ts';
@@ -113,7 +113,7 @@ export class Replication {
       submit: (key, event) => this.send(key, event),
     });
     this.#version = nameSystemVersion(options.machine);
-    const shared = { clock, ...(member.inspect && { inspect: member.inspect }) };
+    const shared = { clock, ...inspectInternal(member.inspect) };
     const session = randomBytes(12).toString('base64url');
     this.#sender = createActor(senderMachine, { ...shared, input: { session } });
     this.#primary = createActor(primaryMachine, shared);

@@ -4,6 +4,7 @@ import * as newest from 'xstate';
 import * as oldest from 'xstate-oldest';
 import { commit } from '../../library/cluster.ts';
 import { createInspector } from '../../library/inspect.ts';
+import { inspectInternal } from '../../protocol/replication-details.ts';
 import { createRandom } from '../../tools/fuzz/byte-mutator.ts';
 import { prefixActorIds } from '../../visualizer/inspector/application-messages.ts';
 import { computeActors } from '../../visualizer/model/actor-log.ts';
@@ -252,6 +253,26 @@ describe.each([
     expect(marks).toEqual([false, true]);
   });
 
+  test('an actor that has ended keeps its input', async () => {
+    const sources = [
+      fromPromise(async () => 1),
+      fromPromise(async () => fail()),
+      createMachine({ type: 'final' }),
+    ];
+    const invoke = sources.map((src, job) => ({
+      id: `job${job}`,
+      src,
+      input: { job },
+      onError: {},
+    }));
+    const { listStatuses, readActors } = startFailing(createMachine({ id: 'root', invoke }));
+    await expect
+      .poll(listStatuses)
+      .toEqual(['root running', 'job0 done', 'job1 failed', 'job2 done']);
+    const inputs = [...readActors().values()].map(({ state }) => state.data['input']);
+    expect(inputs).toEqual([undefined, '{"job":0}', '{"job":1}', '{"job":2}']);
+  });
+
   const door = createMachine({
     id: 'door',
     initial: 'closed',
@@ -404,3 +425,18 @@ test('every member shows the cause of a change, its deadlines, the leader, and t
     { childCount: 3 * SHOWN_CHILDREN_MAX },
   ]);
 });
+
+test.each(['CRET"}', 'SECRET'.repeat(500)])(
+  'a chunk of a member’s snapshot is redacted wherever it begins (%#)',
+  (data) => {
+    const texts: string[] = [];
+    const reporter = new ActorReporter({ hasRoom: () => true, send: (text) => texts.push(text) });
+    reporter.redact(['token']);
+    const options = inspectInternal((event) => reporter.report(event));
+    newest
+      .createActor(newest.createMachine({}), options)
+      .start()
+      .send({ type: 'replica.chunk', data, from: 'n2' });
+    expect(texts.at(-1)).toContain('"data":{"greenwave$label":"redacted"},"from":"n2"');
+  },
+);

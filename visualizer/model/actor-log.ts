@@ -119,6 +119,8 @@ export type ActorChange =
 export interface ActorBatch {
   /** False if the inspector runs without `--accept-actors`. */
   readonly acceptsActors: boolean;
+  /** The host of the Stately inspector that the page offers. */
+  readonly frameHost: string;
   /** The number of actors that were refused, because too many were running. */
   readonly refusedCount: number;
   /** For each program whose heartbeats have stopped, the time of its last message. */
@@ -341,9 +343,11 @@ const applyStep = (actors: Map<string, Actor>, step: Step): void => {
     // An event waits behind one that has no snapshot yet, and an ended actor processes none.
     const isBlocked = status !== 'active' || lastEvent?.hasSnapshot === false;
     if (isBlocked && !snapshot && !isStart) return {};
+    // XState drops the input of a promise when it settles, and a machine has it only at its start.
+    const { input } = data;
+    const kept = hasFailed ? data : { ...(input !== undefined && { input }) };
     return {
-      ...snapshot,
-      ...(hasFailed && { data: { ...data, ...snapshot?.data } }),
+      ...(snapshot && { ...snapshot, data: { ...kept, ...snapshot.data } }),
       ...((isStart || (snapshot && startSequence === undefined)) && { startSequence: sequence }),
       lastEvent: {
         ...event,

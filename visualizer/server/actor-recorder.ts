@@ -7,7 +7,11 @@
  * parent's error event reports the failure.
  */
 import { randomUUID } from 'node:crypto';
-import { boundValue, truncateText } from '../../xstate-tools/inspector-client/bounded-value.ts';
+import {
+  boundValue,
+  LABEL,
+  truncateText,
+} from '../../xstate-tools/inspector-client/bounded-value.ts';
 import { DATA_FIELDS, DROPPED_EVENT } from '../../xstate-tools/inspector-client/messages.ts';
 import type { TransitionAddress } from '../../xstate-tools/inspector-client/microstep.ts';
 import {
@@ -86,7 +90,8 @@ export class ActorRecorder {
       id,
       pending.filter((one) => one > sent.sequence),
     );
-    const snapshot = readSnapshot(message['snapshot']);
+    const input = readInput(toFields(message['event']));
+    const snapshot = readSnapshot({ input, ...toFields(message['snapshot']) });
     // The logic of `fromTransition` stays active when it is stopped.
     const isStopped = delivery.event.type === 'xstate.stop' && snapshot.status === 'active';
     const status = isStopped ? 'stopped' : snapshot.status;
@@ -232,6 +237,10 @@ const readEvent = (message: Fields): ActorEvent => {
     ...(senderId !== undefined && { senderId }),
   };
 };
+
+/** Only the event that starts a machine has its input. */
+const readInput = ({ type, input }: Fields): unknown =>
+  type === 'xstate.init' && toFields(input)[LABEL] !== 'undefined' ? input : undefined;
 
 const readSnapshot = (received: unknown): ActorSnapshot => {
   const snapshot = toFields(received);

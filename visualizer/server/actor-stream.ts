@@ -14,8 +14,10 @@ const BATCH_INTERVAL_MS = 100;
 /** A program that sends heartbeats is silent after this time without any message. */
 const SILENCE_MS = 4 * HEARTBEAT_INTERVAL_MS;
 
+type Settings = Pick<ActorBatch, 'acceptsActors' | 'frameHost'>;
+
 export class ActorStream implements ApplicationListener {
-  readonly #acceptsActors: boolean;
+  readonly #settings: Settings;
   readonly #pages = new WebSocketClients();
   readonly #recorder = new ActorRecorder((change) => this.#changes.push(change));
   readonly #silenceTimers = new Map<string, NodeJS.Timeout>();
@@ -23,8 +25,8 @@ export class ActorStream implements ApplicationListener {
   #changes: ActorChange[] = [];
   #timer: NodeJS.Timeout | undefined;
 
-  constructor({ acceptsActors }: { readonly acceptsActors: boolean }) {
-    this.#acceptsActors = acceptsActors;
+  constructor(settings: Settings) {
+    this.#settings = settings;
   }
 
   onMessage(application: string, message: object): void {
@@ -83,7 +85,7 @@ export class ActorStream implements ApplicationListener {
   #formatBatch(changes: readonly ActorChange[]): string {
     const { refusedCount } = this.#recorder;
     const batch: ActorBatch = {
-      acceptsActors: this.#acceptsActors,
+      ...this.#settings,
       refusedCount,
       silentSinceMs: Object.fromEntries(this.#silentSinceMs),
       changes,

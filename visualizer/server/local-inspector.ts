@@ -34,7 +34,10 @@ export const startLocalInspector = async (
   { listPaths, selection, ...options }: Options,
 ): Promise<LocalInspector> => {
   const machines = new LocalMachines();
-  const actors = new ActorStream({ acceptsActors: options.acceptsApplications === true });
+  const actors = new ActorStream({
+    acceptsActors: options.acceptsApplications === true,
+    frameHost: options.frame.host,
+  });
   const streams = new Map<string, Stream>([
     [STREAM_PATH, machines.stream],
     [ACTORS_PATH, actors],

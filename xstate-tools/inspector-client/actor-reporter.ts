@@ -17,7 +17,7 @@ import type {
   AnyStateMachine,
   InspectionEvent,
 } from 'xstate';
-import type { DescribedLogic } from '../../protocol/replication-details.ts';
+import { type DescribedLogic, isInternal } from '../../protocol/replication-details.ts';
 import { ChildWindow } from './child-window.ts';
 import { readDefinition } from './definition.ts';
 import { listFailedTransitions, readRaisedEvent } from './failed-transitions.ts';
@@ -55,6 +55,8 @@ interface Tracked {
   readonly machine: AnyStateMachine | undefined;
   /** Set for a replicated actor and its descendants. */
   readonly replicated: DescribedLogic | undefined;
+  /** True for the machines of a cluster's member. */
+  isInternal: boolean;
   isStarted: boolean;
   /** True once the failure is reported. The actor processes no later event. */
   hasFailed: boolean;
@@ -153,6 +155,7 @@ export class ActorReporter {
 
   #handle(inspection: InspectionEvent): void {
     const tracked = this.#track(inspection.actorRef);
+    tracked.isInternal ||= isInternal(inspection);
     switch (inspection.type) {
       case '@xstate.event':
         this.#reportEvent(tracked, inspection.event, inspection.sourceRef);
@@ -195,6 +198,7 @@ export class ActorReporter {
       parent,
       machine: isMachine(actor.logic) ? actor.logic : undefined,
       replicated: isReplicated(actor.logic) ? actor.logic : undefined,
+      isInternal: false,
       isStarted: false,
       hasFailed: false,
       isUnreadable: false,
@@ -222,7 +226,7 @@ export class ActorReporter {
       if (listLineage(tracked).length === 0) remember(this.#running, tracked);
     } else if (tracked.waiting.length < WAITING_EVENTS_MAX) tracked.waiting.push(event);
     this.#unchecked.add(tracked);
-    if (!this.#isCheckQueued) queueMicrotask(() => this.#reportFailures());
+    if (!this.#isCheckQueued) queueMicrotask(() => this.reportFailures());
     this.#isCheckQueued = true;
   }
 
@@ -255,7 +259,8 @@ export class ActorReporter {
     if (tracked.waiting.length === 0) this.#unchecked.delete(tracked);
   }
 
-  #reportFailures(): void {
+  /** Call this if the process exits, because the microtask may not run then. */
+  reportFailures(): void {
     for (const tracked of this.#unchecked) {
       const [event] = tracked.waiting;
       if (!event || !tracked.isStarted || tracked.actor.getSnapshot().status !== 'error') continue;
@@ -324,7 +329,10 @@ export class ActorReporter {
   #write(tracked: Tracked, message: Message): void {
     const ids = { sessionId: tracked.id, rootId: findRoot(tracked).id, id: null };
     const createdAt = String(Date.now());
-    const redacted = redactMessage(message, this.#redactedNames);
+    const redacted = redactMessage(message, {
+      names: this.#redactedNames,
+      hasJsonText: tracked.isInternal,
+    });
     this.#outlet.send(JSON.stringify({ ...redacted, ...ids, createdAt, _version: FORMAT_VERSION }));
   }
 }

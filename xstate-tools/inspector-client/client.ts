@@ -2,9 +2,10 @@
  * The connection of a program to `greenwave inspect`. It works on any platform that can open a
  * WebSocket.
  *
- * Messages are queued during the first attempt to connect, so that a program's first events arrive.
- * After that, a program without an inspector serialises nothing. Whenever messages were dropped, the
- * inspector gets the current state of the affected actors instead.
+ * Messages are queued during the first attempt to connect, so that a program's first events arrive,
+ * even if it exits before that attempt is complete. After that, a program without an inspector
+ * serialises nothing. Whenever messages were dropped, the inspector gets the current state of the
+ * affected actors instead.
  */
 import type { InspectionEvent } from 'xstate';
 import { ActorReporter } from './actor-reporter.ts';
@@ -46,6 +47,11 @@ export interface Platform {
    * else. Calls `onClose` once, also if the connection fails.
    */
   connect(url: URL, listeners: { onOpen(): void; onClose(): void }): Socket;
+  /**
+   * Calls `finish` when the process exits, and delivers the messages that it returns on a new
+   * connection. A page has no such moment, and survives its errors.
+   */
+  sendAtExit?(url: URL, finish: () => readonly string[]): void;
   /** Starts a timer that does not keep the program alive. */
   schedule(callback: () => void, delayMs: number): void;
   /** False in a browser, which delays the timers of a hidden page by up to a minute. */
@@ -65,11 +71,21 @@ class Client {
   #early: { texts: string[]; chars: number } | undefined = { texts: [], chars: 0 };
   #retryDelayMs = RETRY_DELAY_MS.first;
   #isCatchingUp = false;
+  #isExiting = false;
 
   constructor(url: URL, platform: Platform) {
     this.#url = url;
     this.#platform = platform;
+    platform.sendAtExit?.(url, () => this.#finish());
     this.#connect();
+  }
+
+  /** Reports the final states, and returns the messages that still wait for a connection. */
+  #finish(): readonly string[] {
+    this.#isExiting = true;
+    this.reporter.reportFailures();
+    while (this.reporter.catchUp());
+    return this.#early?.texts ?? [];
   }
 
   #connect(): void {
@@ -101,7 +117,7 @@ class Client {
 
   #hasRoom(): boolean {
     const backlog = this.#socket?.bufferedAmount ?? this.#early?.chars;
-    if (backlog !== undefined && backlog < BACKLOG_BYTES_MAX) return true;
+    if (backlog !== undefined && (backlog < BACKLOG_BYTES_MAX || this.#isExiting)) return true;
     this.#scheduleCatchUp();
     return false;
   }

@@ -9,6 +9,7 @@ import { InspectorServer } from '../../../visualizer/inspector/server.ts';
 import { GREETING } from '../../../xstate-tools/inspector-client/messages.ts';
 import { nextPort } from '../../ports.ts';
 import { ROOT } from '../../source-text.ts';
+import { Sandbox } from '../processes.ts';
 
 const startInspector = async (port = 0) => {
   const texts: string[] = [];
@@ -71,6 +72,27 @@ test('a failing root ends the process after its error was sent, and a handled er
   await expectText('Error: broken');
   const handled = 'start({ invoke: { src: fromCallback(fail), onError: {} } });';
   expect(await start(port, handled).exitCode).toBe(0);
+});
+
+test.each([
+  ['an action throws', "door.send({ type: 'fail' });", 1],
+  ['a context throws', 'start({ context: fail });', 1],
+  [
+    'its observer exits',
+    "door.subscribe({ error: () => process.exit(5) }); door.send({ type: 'fail' });",
+    5,
+  ],
+  [
+    'a burst has filled the queue',
+    "for (let k = 0; k < 600; k += 1) door.send({ type: 'x', text: 'x'.repeat(9_000) }); door.send({ type: 'fail' });",
+    1,
+  ],
+])('the error arrives before the first connection if %s', async (_, code, exitCode) => {
+  const { port, expectText, texts } = await startInspector();
+  const late = 'setTimeout(() => process.exit(9), 20);';
+  expect(await start(port, code + late).exitCode).toBe(exitCode);
+  await expectText('broken');
+  expect(texts.filter((text) => text.includes('"name":"door"'))).toHaveLength(1);
 });
 
 const acceptHandshake = (request: string): string => {
@@ -163,6 +185,24 @@ test.each([
   expect(bytes > 0 ? 'actors' : 'nothing').toBe(expected);
 });
 
+test.each([
+  ['never answers', () => ''],
+  ['sends another greeting', (request: string) => acceptHandshake(request) + toFrame('hi')],
+])(
+  'a program that fails at its start ends, and sends nothing to a server that %s',
+  async (_, respond) => {
+    let bytes = 0;
+    const port = await startServer((socket, request) => {
+      socket.on('data', ({ length }) => {
+        bytes += length;
+      });
+      socket.write(respond(request), 'latin1');
+    });
+    expect(await start(port, 'fail();').exitCode).toBe(1);
+    expect(bytes).toBe(0);
+  },
+);
+
 test('redacted fields leave the program in no context, event, input, output or error', async () => {
   const { port, expectText, texts } = await startInspector();
   const code = `
@@ -186,6 +226,29 @@ test('redacted fields leave the program in no context, event, input, output or e
     await start(port, `createInspector({ url: 'ws://127.0.0.1:${port}', redact: 'token' });`)
       .exitCode,
   ).toBe(1);
+});
+
+test('the machines of a member show no redacted field, although they hold it as JSON text', async () => {
+  const { port, expectText, texts } = await startInspector();
+  const sandbox = new Sandbox();
+  onTestFinished(() => sandbox.clear());
+  const discovery = { port: nextPort(), tcpPort: nextPort() };
+  const input = { cluster: 'vault', id: 'a', data: sandbox.folder, expect: 1, discovery };
+  const code = `
+    import { commit, replicate } from 'greenwave/cluster';
+    createInspector({ url: 'ws://127.0.0.1:${port}', redact: ['token'] });
+    const login = { actions: assign({ token: ({ event }) => event.token }) };
+    const logic = replicate(createMachine({ context: {}, on: { login } }));
+    const actor = createActor(logic, { input: { ...${JSON.stringify(input)}, inspect }, inspect });
+    await commit(actor.start(), { type: 'login', user: 'ann', token: 'SECRET' });
+    door.send({ type: 'open' });
+    actor.stop();`;
+  expect(await start(port, code).exitCode).toBe(0);
+  for (const name of ['sender', 'primary', 'memberRole', 'node'])
+    await expectText(`"name":"${name}"`);
+  await expectText('"type":"login","user":"ann"');
+  await expectText('"value":"open"');
+  expect(texts.filter((text) => text.includes('SECRET'))).toEqual([]);
 });
 
 test('a program connects to an inspector that starts later, and again after its restart', async () => {
