@@ -2,12 +2,13 @@
  * The page that the user opens to use Stately's hosted inspector. It embeds that in an iframe
  * and forwards the server's stream to it. The hosted inspector cannot send requests to this host,
  * and receives only the data that it displays. If it does not load, the page goes on to the
- * Statecharts view of the web UI.
+ * Statecharts view of the web UI, which says so. The query holds that view's selection, and is not
+ * passed to the iframe.
  */
 
 import { createHash } from 'node:crypto';
 import { escapeXml } from '../../runtime/xml-text.ts';
-import { STATECHARTS_PATH, TOKEN_KEY } from '../model/inspector-paths.ts';
+import { FRAME_FAILED, STATECHARTS_PATH, TOKEN_KEY } from '../model/inspector-paths.ts';
 
 const HOSTED_INSPECTOR = new URL('https://stately.ai/inspect');
 
@@ -56,7 +57,11 @@ if (printed) sessionStorage.setItem('${TOKEN_KEY}', printed);
 const token = sessionStorage.getItem('${TOKEN_KEY}') ?? '';
 let stream;
 let mayLeave = true;
-const fallBack = () => { if (mayLeave && find('a')) location.replace(find('a').href); };
+if (find('a')) find('a').search = location.search;
+const fallBack = () => {
+  if (mayLeave && find('a')) location.replace(find('a').href + '#${FRAME_FAILED}');
+  else find('#failed').hidden = false;
+};
 setTimeout(fallBack, ${LOAD_TIMEOUT_MS});
 document.addEventListener('load', ({ target }) => {
   if (target === find('iframe')) setTimeout(fallBack, ${READY_TIMEOUT_MS});
@@ -137,7 +142,7 @@ export const buildInspectorPage = (
 <h1>Greenwave</h1>
 ${hasStatecharts ? link : ''}
 <div role="status">
-<p id="waiting">Waiting for the inspector from ${escapeXml(inspector.host)}. ${hasStatecharts ? fallback : ''}</p>
+<p id="waiting">Waiting for the inspector from ${escapeXml(inspector.host)}. <strong id="failed" hidden>It has not loaded.</strong> ${hasStatecharts ? fallback : ''}</p>
 <p id="no-node" hidden>${hint}</p>
 </div>
 </header>

@@ -142,8 +142,8 @@ export class InspectorServer {
     this.#server = createServer(requestTimeouts, (request, response) => {
       const refusal = checkRequestOrigin(request);
       const isRead = ['GET', 'HEAD'].includes(request.method ?? '');
-      const wantsFrame =
-        isRead && (request.url === STATELY_PATH || (opensFrame && request.url === '/'));
+      const [path] = (request.url ?? '').split('?');
+      const wantsFrame = isRead && (path === STATELY_PATH || (opensFrame && path === '/'));
       if (refusal !== undefined) sendRejection(response, 403, `refused: ${refusal}`);
       else if (wantsFrame && !opensFrame && isFromOtherSite(request))
         response.writeHead(303, { location: '/' }).end();

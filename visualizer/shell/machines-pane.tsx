@@ -6,7 +6,8 @@ import { computed } from '@preact/signals';
 import { useEffect, useMemo } from 'preact/hooks';
 import { EmptyState } from '../elements/empty-state.tsx';
 import { hasOwnJournal } from '../model/district-view.ts';
-import { STATELY_PATH } from '../model/inspector-paths.ts';
+import { FRAME_FAILED, STATELY_PATH } from '../model/inspector-paths.ts';
+import { readFragment, writeFragment } from '../sources/page-address.ts';
 import type { PaneProps, ViewModel } from '../view-model/view-model.ts';
 import { ActorsPane } from '../views/actors/actors.tsx';
 import { ActorsModel } from '../views/actors/actors-model.ts';
@@ -33,7 +34,7 @@ interface Props extends PaneProps {
 export const MachinesPane = ({ model, actors }: Props) => (
   <div class="panes">
     <section class="pane" aria-label="Statecharts">
-      {model.source.kind === 'live' && <StatelyOffer />}
+      {actors.frameHost.value !== undefined && <StatelyOffer host={actors.frameHost.value} />}
       {actors.acceptsActors.value && (
         <div class="tabs">
           <div class="tab-list" role="tablist" aria-label="View">
@@ -58,16 +59,25 @@ export const MachinesPane = ({ model, actors }: Props) => (
   </div>
 );
 
-const StatelyOffer = () => (
+/** It is removed from the address, so that a reload does not repeat the message. */
+const hasFrameFailed = readFragment(FRAME_FAILED) !== undefined;
+if (hasFrameFailed) writeFragment({ [FRAME_FAILED]: undefined });
+
+/** The query holds the selection. The other page keeps it for the way back. */
+const StatelyOffer = ({ host }: { host: string }) => (
   <p class="stately-offer">
-    <span id="stately-data">
-      Stately’s inspector is code from another host. It will receive every definition, context and
-      event.
+    {hasFrameFailed && (
+      <strong class="bad" role="alert">
+        Stately’s inspector did not load. Check that this computer can reach {host}.
+      </strong>
+    )}
+    <span id="stately-data" class="faint">
+      Stately’s inspector is code from {host}. It will receive every definition, context and event.
     </span>
     <button
       type="button"
       aria-describedby="stately-data"
-      onClick={() => location.assign(STATELY_PATH)}
+      onClick={() => location.assign(STATELY_PATH + location.search)}
     >
       Open Stately’s inspector
     </button>

@@ -1,17 +1,20 @@
 /** Tests the Actors view in a real browser, with actors that `greenwave/inspect` sends. */
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createServer } from 'vite';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import * as xstate from 'xstate';
+import { commit, readCurrent } from '../../../library/cluster.ts';
 import { createInspector } from '../../../library/inspect.ts';
 import { createRandom } from '../../../tools/fuzz/byte-mutator.ts';
 import { startLocalInspector } from '../../../visualizer/server/local-inspector.ts';
 import { listTransitions } from '../../../xstate-tools/test-generator/chart-elements.ts';
 import { nextPort } from '../../ports.ts';
 import { removeFolder } from '../../remove-folder.ts';
+import { SimulatedReplicas } from '../../runtime/replicated-actor/simulated-replicas.ts';
 import { ROOT } from '../../source-text.ts';
 import { createTangle, TANGLE_EVENTS } from '../sample-machines.ts';
 import { findSeriousViolations } from './axe.ts';
@@ -167,6 +170,62 @@ test('a failure is shown with its event and its transition', async () => {
   const lastEvent = await page.getByRole('region', { name: 'Last event' }).innerText();
   expect(lastEvent).toMatch(/pay .*Failed in this transition\s+open: pay → paid \/ charge/is);
   await page.locator('.edge-label.taken', { hasText: 'pay' }).waitFor();
+});
+
+test('a program that fails at its start is shown with its error, and its finished jobs with their inputs', async () => {
+  const server = await startInspector(0);
+  const program = `
+    import { createInspector } from 'greenwave/inspect';
+    import { assign, createActor, createMachine, spawnChild } from 'xstate';
+    const inspect = createInspector({ url: '${server.stream}' });
+    const job = createMachine({ id: 'job', type: 'final' });
+    const entry = [1, 2].map((floor) => spawnChild(job, { input: { floor } }));
+    const open = { actions: assign(() => { throw new Error('jammed'); }) };
+    const door = createActor(createMachine({ id: 'door', entry, initial: 'running', states: { running: { on: { open } } } }), { inspect }).start();
+    createActor(createMachine({ id: 'bystander' }), { inspect }).start();
+    door.send({ type: 'open' });`;
+  await once(
+    spawn(process.execPath, ['--input-type=module', '--eval', program], { cwd: ROOT }),
+    'exit',
+  );
+  const { page } = await open(fixture.browser, server.statecharts ?? '');
+  const findRegion = (name: string) => page.getByRole('region', { name, exact: true });
+  await findRegion('Error').getByText('message: "jammed"').waitFor();
+  expect(await findRegion('Status').locator('p').allInnerTexts()).toEqual([
+    'failed',
+    'Last state: running',
+  ]);
+  await page.getByRole('button', { name: 'job done {floor: 1}' }).click();
+  await findRegion('Input').getByText('floor: 1').waitFor();
+});
+
+test('of many replicated children, the tree unfolds those that changed last', async () => {
+  const server = await startInspector(0);
+  const entry = xstate.enqueueActions(({ enqueue }) => {
+    for (let k = 0; k < 150; k += 1) enqueue.spawnChild('order', { id: `o${k}` });
+  });
+  const order = xstate.createMachine({
+    initial: 'open',
+    states: { open: { on: { pay: 'paid' } }, paid: {} },
+  });
+  const replicas = new SimulatedReplicas<xstate.AnyStateMachine>(
+    xstate.setup({ actors: { order } }).createMachine({ entry } as object),
+  );
+  replicas.expect = 1;
+  const { logic, input, clock } = replicas.prepare('a');
+  const inspect = createInspector({ url: server.stream });
+  const shop = xstate.createActor(logic, { input, clock, inspect }).start();
+  await replicas.await(readCurrent(shop));
+  const pay = (k: number) =>
+    replicas.await(commit(shop.getSnapshot().children[`o${k}`], { type: 'pay' }));
+  const { page } = await open(fixture.browser, server.statecharts ?? '');
+  const tree = page.getByRole('navigation', { name: 'Actors' });
+  await tree.getByText('50 more without recent change').waitFor();
+  await pay(20);
+  await tree.getByRole('button', { name: 'Show 95 that changed earlier' }).waitFor();
+  await tree.getByRole('button', { name: 'o20 paid' }).click();
+  for (let k = 50; k < 150; k += 1) await pay(k);
+  await page.getByText('/o20 has ended, or has not changed recently').waitFor();
 });
 
 test('the selection follows a Vite page through an edit, a reload and a restart of the inspector', async () => {

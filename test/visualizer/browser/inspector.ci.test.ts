@@ -70,6 +70,42 @@ test('the page requests nothing from another host until its button is pressed', 
   await page.frameLocator('iframe').getByText('"polling"').waitFor();
 });
 
+test('if Stately’s inspector does not load, the page says so and keeps the selection', async () => {
+  const requested: string[] = [];
+  const { frame } = await prepare(({ url, headers, socket }) => {
+    requested.push(`${url} ${headers.referer}`);
+    socket.destroy();
+  });
+  const inspector = await startLocalInspector(0, {
+    frame: new URL(frame),
+    listPaths: () => [],
+    selection: {},
+    acceptsApplications: true,
+    onEvent: () => {},
+  });
+  onTestFinished(inspector.close);
+  const inspect = createInspector({ url: inspector.stream });
+  for (const id of ['first', 'second'])
+    createActor(createMachine({ id, initial: id, states: { [id]: {} } }), { inspect }).start();
+  const { page } = await open(fixture.browser, inspector.page);
+  const { host } = new URL(frame);
+  await page
+    .getByRole('navigation', { name: 'Actors' })
+    .getByRole('button', { name: 'second' })
+    .click();
+  await page.getByText(`Stately’s inspector is code from ${host}.`).waitFor();
+  await page.getByRole('button', { name: 'Open Stately’s inspector' }).click();
+  await page
+    .getByRole('alert')
+    .getByText(`did not load. Check that this computer can reach ${host}.`)
+    .waitFor();
+  await waitForActiveState(page, 'second');
+  expect(new Set(requested)).toEqual(new Set(['/ undefined']));
+  await page.reload();
+  await waitForActiveState(page, 'second');
+  expect(await page.getByText('did not load').count()).toBe(0);
+});
+
 test('one command starts a district and its inspector, and stops both', async () => {
   const { start, file, frame } = await prepare((_, response) =>
     response.writeHead(200, { 'content-type': 'text/html' }).end(STUB_PAGE),
@@ -126,6 +162,8 @@ test('without internet, the page goes on to the Statecharts view, where a node a
   await waitForActiveState(page, 'leader');
   await page.getByText('Context', { exact: true }).click();
   await page.getByText('leader: "n1"').waitFor();
+  // Texts for screen readers lie beyond the end of the side panel.
+  expect(await page.evaluate(() => document.documentElement.scrollHeight)).toBe(800);
   up.signal('SIGINT');
   await hint.waitFor();
 });

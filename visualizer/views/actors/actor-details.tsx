@@ -36,11 +36,12 @@ export const ActorDetails = ({ actor, actors }: Props) => {
     <>
       <section aria-label="Status">
         <h2>Status</h2>
-        <p class={status === 'error' ? 'bad' : ''}>
-          {labelStatus(actor)}
-          {state !== '' && (status === 'active' ? ' in ' : ', last in ')}
-          <strong>{state}</strong>
-        </p>
+        <p class={status === 'error' ? 'bad' : ''}>{labelStatus(actor)}</p>
+        {state !== '' && (
+          <p>
+            {status === 'active' ? 'State' : 'Last state'}: <strong>{state}</strong>
+          </p>
+        )}
       </section>
       <LastEvent actor={actor} actors={actors} chart={chart} />
       {status === 'active' && <PendingTimers actor={actor} />}

@@ -1,6 +1,7 @@
 /** The tree of the invoked and spawned actors of each program, with their states. */
-import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { type Actor, statusOf } from '../../model/actor-log.ts';
+import { readValue, summarise } from '../../model/value-comparison.ts';
 import { formatStateValue } from '../statecharts/implementation-names.ts';
 import { nameActor } from './actor-chart.ts';
 import { labelStatus } from './actor-text.ts';
@@ -9,6 +10,8 @@ import { readReplication } from './replication-details.ts';
 
 /** A machine that polls leaves an ended actor behind each time, and those would bury the others. */
 const ENDED_SIBLINGS_SHOWN = 5;
+/** The children of one member would bury the other members. */
+const REPLICATED_CHILDREN_SHOWN = 5;
 const STATE_CHARS_MAX = 80;
 
 export const ActorTree = ({ model }: { model: ActorsModel }) => {
@@ -48,15 +51,23 @@ const Siblings = ({ model, parentId, childrenById }: SiblingsProps) => {
     siblings
       .filter((actor) => isIncluded(statusOf(actor)) && actor.id !== selectedId)
       .slice(0, -ENDED_SIBLINGS_SHOWN);
-  const earlier = new Set([
-    ...listEarlier((status) => status === 'error'),
-    ...listEarlier((status) => !['error', 'active', 'unknown'].includes(status)),
-  ]);
   const parent = model.actors.value.get(parentId);
   const childCount =
     parent && statusOf(parent) === 'active' ? readReplication(parent).childCount : 0;
+  const quiet = (childCount > 2 * REPLICATED_CHILDREN_SHOWN ? siblings : [])
+    .filter((actor) => statusOf(actor) === 'active' && actor.id !== selectedId)
+    .sort((a, b) => (a.state.lastEvent?.atMs ?? 0) - (b.state.lastEvent?.atMs ?? 0))
+    .slice(0, -REPLICATED_CHILDREN_SHOWN);
+  const earlier = new Set([
+    ...quiet,
+    ...listEarlier((status) => status === 'error'),
+    ...listEarlier((status) => !['error', 'active', 'unknown'].includes(status)),
+  ]);
   const unlistedCount =
     childCount - siblings.filter((actor) => statusOf(actor) !== 'stopped').length;
+  const namesakes = Map.groupBy(siblings, ({ id }) => nameActor(id, model.actors.value));
+  const sharesName = ({ id }: Actor) =>
+    namesakes.get(nameActor(id, model.actors.value))?.length !== 1;
   return (
     <ul>
       {unlistedCount > 0 && <li class="faint">{unlistedCount} more without recent change</li>}
@@ -68,7 +79,8 @@ const Siblings = ({ model, parentId, childrenById }: SiblingsProps) => {
             aria-expanded={showsAll}
             onClick={() => setShowsAll(!showsAll)}
           >
-            {showsAll ? 'Hide' : 'Show'} {earlier.size} that ended earlier
+            {showsAll ? 'Hide' : 'Show'} {earlier.size} that{' '}
+            {quiet.length > 0 ? 'changed' : 'ended'} earlier
           </button>
         </li>
       )}
@@ -88,6 +100,9 @@ const Siblings = ({ model, parentId, childrenById }: SiblingsProps) => {
               <Role actor={actor} />
               <StateSummary actor={actor} />
               {model.silentSinceMsOf(actor) !== undefined && <span class="warn"> out of date</span>}
+              {parentId !== '' && sharesName(actor) && (
+                <InputSummary json={actor.state.data['input']} />
+              )}
             </button>
             {childrenById.has(actor.id) && (
               <Siblings model={model} parentId={actor.id} childrenById={childrenById} />
@@ -103,6 +118,12 @@ const Role = ({ actor }: { actor: Actor }) => {
   if (member === undefined) return null;
   const role = isLeader && statusOf(actor) === 'active' ? ' (leader)' : '';
   return <span>{`${member}${role} `}</span>;
+};
+
+/** Tells apart the runs of one `invoke`, which have the same name. */
+const InputSummary = ({ json }: { json: string | undefined }) => {
+  const text = useMemo(() => json && summarise(readValue(JSON.parse(json))), [json]);
+  return text ? <span class="faint actor-input"> {text.slice(0, STATE_CHARS_MAX)}</span> : null;
 };
 
 /** A state is set as code, because its name may be that of a status, such as `stopped`. */

@@ -43,6 +43,8 @@ const hasStarted = (actor: Actor | undefined): boolean => actor?.state.startSequ
 
 export class ActorsModel {
   readonly acceptsActors = signal(false);
+  /** Undefined until the inspector has responded. */
+  readonly frameHost = signal<string | undefined>(undefined);
   readonly refusedCount = signal(0);
   readonly #silentSinceMs = signal<ActorBatch['silentSinceMs']>({});
   /** True to list and step through only the events of the selected actor. */
@@ -83,14 +85,19 @@ export class ActorsModel {
     return selection.names.join('/');
   });
 
-  /** The actor that the user has selected, or else a root actor, preferably a running one. */
+  /** The actor that the user has selected, or else a root actor: a running or a failed one first. */
   readonly selected = computed((): Actor | undefined => {
     const actors = this.actors.value;
     const chosen = actors.get(this.#selectedId.value ?? '');
     if (chosen && (this.#selection.value?.isByUser || statusOf(chosen) === 'active')) return chosen;
     const roots = [...actors.values()].filter(({ parentId }) => !actors.has(parentId ?? ''));
     const started = roots.filter((root) => statusOf(root) !== 'created');
-    return roots.find((root) => statusOf(root) === 'active') ?? started.at(-1) ?? roots.at(-1);
+    const last = started.at(-1) ?? roots.at(-1);
+    return (
+      roots.find((root) => statusOf(root) === 'active') ??
+      roots.findLast((root) => statusOf(root) === 'error' && root.program === last?.program) ??
+      last
+    );
   });
 
   /** The steps that are listed, oldest first. */
@@ -128,15 +135,15 @@ export class ActorsModel {
     const log = new ActorLog();
     let frame = 0;
     socket.addEventListener('message', ({ data }) => {
-      const { acceptsActors, refusedCount, silentSinceMs, changes }: ActorBatch = JSON.parse(
-        String(data),
-      );
+      const { acceptsActors, frameHost, refusedCount, silentSinceMs, changes }: ActorBatch =
+        JSON.parse(String(data));
       for (const change of changes) log.apply(change);
       // A slow or hidden page skips the batches between two frames, so it never falls behind.
       cancelAnimationFrame(frame);
       frame = requestAnimationFrame(() =>
         batch(() => {
           this.acceptsActors.value = acceptsActors;
+          this.frameHost.value = frameHost;
           this.refusedCount.value = refusedCount;
           this.#silentSinceMs.value = silentSinceMs;
           this.#latest.value = log.toHistory();

@@ -11,6 +11,7 @@ import { ActorDetails } from './actor-details.tsx';
 import { ActorTree } from './actor-tree.tsx';
 import type { ActorsModel } from './actors-model.ts';
 import { EventList } from './event-list.tsx';
+import { readReplication } from './replication-details.ts';
 import './actors.css';
 
 export const ActorsPane = ({ model }: { model: ActorsModel }) => {
@@ -36,7 +37,10 @@ export const ActorsPane = ({ model }: { model: ActorsModel }) => {
         )}
         {awaitedPath !== undefined && (
           <p class="chart-notice" role="status">
-            The selected actor {awaitedPath} is not running. It is shown again when it appears.
+            The selected actor {awaitedPath}{' '}
+            {readReplication(actor).childCount > 0
+              ? 'has ended, or has not changed recently. It is shown again when it changes.'
+              : 'is not running. It is shown again when it appears.'}
           </p>
         )}
         <ActorTree model={model} />
