@@ -14,8 +14,6 @@
  * | From an event to the page                          | 61 | 94 ms  | 34–142 ms  |
  * | Processor time of the page's main thread           | 61 | 15 %   | 11–23 %    |
  * | The page's heap, every 20 s                        | 4  | 9.1 MB | 8.8–9.3 MB |
- *
- * `docs/start/own-machines.md` quotes these figures.
  */
 import { setTimeout as wait } from 'node:timers/promises';
 import { createWebSocketInspector } from '@statelyai/inspect';

@@ -14,8 +14,6 @@
  * | A small context         | 0.5 ms (0.2–1.1)    | 0.2 ms (0.0–1.5)     |
  * | A context of 5 MB       | 0.8 ms (0.6–2.5)    | 104 ms (96–164)      |
  * | An element in the event | 0.3 ms (0.2–1.3)    | 4.8 ms (4.6–17)      |
- *
- * `docs/start/own-machines.md` quotes these figures.
  */
 import { rolldown } from 'rolldown';
 import { resolvePackagePath } from '../../../runtime/files/installation.ts';
