@@ -4,6 +4,7 @@ import { formatJournalLine } from '../../cli/output/journal-text.ts';
 import { formatStatusLines } from '../../cli/output/status-text.ts';
 import type { InboundMessage } from '../../protocol/district/events/event.ts';
 import { formatMode } from '../../protocol/district/status/control-mode.ts';
+import { qualifyMode } from '../../protocol/district/status/shown-mode.ts';
 import { computeStatus } from '../../runtime/district/operator/district-status.ts';
 import { ReceivedStatuses } from '../../runtime/district/operator/received-statuses.ts';
 import { applyLine } from '../../visualizer/model/apply-line.ts';
@@ -14,7 +15,7 @@ import {
 } from '../../visualizer/model/district-view.ts';
 import { TestDistrict } from './test-district.ts';
 
-test('the journal, the status and the web UI give the reason for a flash', async () => {
+test('the journal, the status and the web UI give the reason for a flash, and await the lamps', async () => {
   const town = new TestDistrict(1);
   const { district } = town;
   const { node, lines } = await town.open('n1');
@@ -26,11 +27,19 @@ test('the journal, the status and the web UI give the reason for a flash', async
     node.propose({ kind: 'order.give', intersection: 'x1', order: 'flash' }),
     town.advance(1_000),
   ]);
-  watcher.node.survey(1_000, { alarms: true });
-  await town.advance(1_000);
+  const readMode = async () => {
+    watcher.node.survey(1_000, { alarms: true });
+    await town.advance(100);
+    return computeStatus(received, district).nodes[0]?.mode;
+  };
+  expect(await readMode()).toBe('changing to flash');
+  await town.advance(40_000);
+  expect(await readMode()).toBe('flash');
 
   const journal = lines.map((line) => formatJournalLine(line)).join('\n');
-  expect(journal).toMatch(/no working vehicle sensors.*flash \(operator override\)/s);
+  expect(journal).toMatch(
+    /no working vehicle sensors.*mode: changing to flash.*mode: flash \(operator override\)/s,
+  );
 
   const format = () =>
     formatStatusLines(computeStatus(received, district), { district, isRejected: false }).join();
@@ -54,6 +63,16 @@ test('the journal, the status and the web UI give the reason for a flash', async
     mode: 'adaptive',
   });
   expect(describe()).toEqual([{ mode: 'adaptive' }]);
+});
+
+test.each([
+  [undefined, 'changing to dark (operator override)'],
+  [{ EW: 'green', NS: 'red' }, 'changing to dark (operator override)'],
+  [{ EW: 'flashingRed', NS: 'flashingRed' }, 'changing to dark (operator override)'],
+  [{ EW: 'dark', NS: 'dark' }, 'dark (operator override)'],
+  [{}, 'inactive (the lamp driver is disconnected)'],
+] as const)('a signal that is ordered dark and shows %o is reported as %s', (lamps, text) => {
+  expect(formatMode(qualifyMode({ mode: 'dark', reason: 'override' }, lamps))).toBe(text);
 });
 
 test('a reason from a later release is shown as it is', () => {

@@ -16,7 +16,6 @@ import {
   listActiveOrders,
   type NodeView,
 } from './district-view.ts';
-import { describeStoppedLamps, resolveLamps } from './inferred-lamps.ts';
 import { listPreemptions, type PreemptionView } from './preemptions.ts';
 import { compareIds } from './wording.ts';
 
@@ -80,19 +79,6 @@ const describeBriefly = (node: NodeView): ModeReport | undefined =>
     ? { mode: node.control.mode }
     : describeControl(node);
 
-/** A node's own journal has the mode of an order before the lamps show it. */
-const describeShownMode = (
-  district: DistrictView,
-  intersection: Intersection,
-  node: NodeView,
-): ModeReport | undefined => {
-  const control = describeBriefly(node);
-  if (control?.mode !== 'flash' && control?.mode !== 'dark') return control;
-  const shown = describeStoppedLamps(resolveLamps(district, intersection).lamps ?? {});
-  if (shown === 'unknown') return { mode: 'unknown', reason: 'the lamps are not reported' };
-  return shown === control.mode ? control : { mode: `changing to ${control.mode}` };
-};
-
 /** The state keeps no reason with an order, so only an order whose entry is in the journal has one. */
 const collectReasons = ({ log }: DistrictView): ReadonlyMap<string, string | undefined> =>
   new Map(
@@ -136,7 +122,7 @@ export const buildSignalTable = (district: DistrictView, t: number): SignalTable
     return {
       intersection,
       label: formatIntersection(district.streets, id),
-      control: reporter && describeShownMode(district, intersection, reporter),
+      control: reporter && describeBriefly(reporter),
       silentNodes: nodes.filter((node) => !isUp(district.nodes.get(node))),
       runningPlan: isPlanned && reporter?.plan ? planNameOf({ id: reporter.plan }) : undefined,
       duePlan: isPlanned ? planNameOf(plan) : undefined,

@@ -11,12 +11,12 @@ import {
 } from '../../../protocol/district/events/status-messages.ts';
 import type { Order } from '../../../protocol/district/log/operator-orders.ts';
 import type { ModeReport } from '../../../protocol/district/status/control-mode.ts';
-import { INITIAL_REPORT } from '../../../protocol/district/status/control-mode.ts';
+import { ModeTracker } from './mode-tracker.ts';
 
 export class IntersectionStatus {
   #orders: readonly Order[] = [];
   #lamps: Lamps = {};
-  #control = INITIAL_REPORT;
+  readonly #mode = new ModeTracker();
 
   /** Updates the tracked overrides and lamp states from a bus event. */
   onEvent(event: BusEvent): void {
@@ -24,14 +24,11 @@ export class IntersectionStatus {
     else if (event.type === 'lamps.shown') this.#lamps = event.lamps;
     // The lamp states are unknown while the driver is disconnected.
     else if (event.type === 'lamps.lost' || event.type === 'lamps.leave') this.#lamps = {};
-    else if (event.type === 'mode.changed') {
-      const { mode, reason } = event;
-      this.#control = { mode, ...(reason !== undefined && { reason }) };
-    }
+    this.#mode.onEvent(event);
   }
 
   getControl(): ModeReport {
-    return this.#control;
+    return this.#mode.report;
   }
 
   /** Returns the active operator overrides, or an empty object if there are none. */

@@ -8,13 +8,19 @@ import type { Replica } from '../../../machines/district/state-machine.ts';
 import { messageId } from '../../../protocol/cluster/codec.ts';
 import { withoutState } from '../../../protocol/cluster/event.ts';
 import { ALL } from '../../../protocol/cluster/requests.ts';
-import type { Fact, FactOf, InboundMessage } from '../../../protocol/district/events/event.ts';
+import type {
+  BusEvent,
+  Fact,
+  FactOf,
+  InboundMessage,
+} from '../../../protocol/district/events/event.ts';
 import { UNJOURNALED_FACTS } from '../../../protocol/district/events/local-events.ts';
 import { messages } from '../../../protocol/district/events/messages.ts';
 import { isRequest, type Send } from '../../../protocol/district/events/requests.ts';
 import type { JournalLine } from '../../../protocol/district/journal/journal.ts';
 import type { Trace } from '../../bus/causality.ts';
 import { describeLogTail } from './log-tail.ts';
+import { ModeTracker } from './mode-tracker.ts';
 import { describeTimeBase } from './time-base-line.ts';
 
 export interface JournalOptions {
@@ -35,6 +41,7 @@ export interface JournalOptions {
 export const createJournal = (options: JournalOptions) => {
   const { node, incarnation, trace, wall, write } = options;
   let lastAnnouncement: Send | undefined;
+  const mode = new ModeTracker();
 
   /** Returns the `cause` field, which identifies the message that caused the current event. */
   const getCauseField = () => {
@@ -97,9 +104,6 @@ export const createJournal = (options: JournalOptions) => {
       write({ t, node, kind: 'repeated', type, peer, id, bytes });
     } else if (fact.type === 'wire.refused') {
       write({ t, node, kind: 'refused', ...refusalFields(fact) });
-    } else if (fact.type === 'mode.changed') {
-      const { mode, reason } = fact;
-      write({ t, node, kind: 'mode', mode, ...(reason !== undefined && { reason }) });
     } else if (fact.type === 'phases.terminated') {
       const { intersection, terminations } = fact;
       write({ t, node, kind: 'activity', intersection, terminations });
@@ -117,6 +121,7 @@ export const createJournal = (options: JournalOptions) => {
       write({ t, node, kind: 'fact', event: fields as Fact, ...clusterTime, ...getCauseField() });
       if (isRefusal(fact)) write({ t, node, kind: 'refused', ...refusalFields(fact) });
     }
+    if (mode.onEvent(fact as BusEvent)) write({ t, node, kind: 'mode', ...mode.report });
   };
 
   let lastReplica: Replica | undefined;

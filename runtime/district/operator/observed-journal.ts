@@ -14,7 +14,7 @@ import {
   explanationOf,
   isSameCause,
 } from '../../../protocol/alarms.ts';
-import { isFlashing, type Lamps } from '../../../protocol/cabinet/lamp.ts';
+import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import { messageId } from '../../../protocol/cluster/codec.ts';
 import { withoutState } from '../../../protocol/cluster/event.ts';
 import type { Topology } from '../../../protocol/cluster/membership-messages.ts';
@@ -27,6 +27,7 @@ import type {
   ObservedNodeStatus,
 } from '../../../protocol/district/journal/journal.ts';
 import type { ModeReport } from '../../../protocol/district/status/control-mode.ts';
+import { qualifyMode, stopsCycle } from '../../../protocol/district/status/shown-mode.ts';
 
 /**
  * Number of heartbeat intervals from which the failure detector's suspicion level (φ) is computed.
@@ -297,22 +298,6 @@ export class ObservedJournal {
     });
   }
 }
-
-const stopsCycle = (mode: string | undefined): boolean => mode === 'flash' || mode === 'dark';
-
-/**
- * A node reports flash or dark as soon as it has the order. Readers draw the lamps from these two
- * modes, so the journal has them only while the reported lamps agree.
- */
-const qualifyMode = (control: ModeReport, lamps: Lamps | undefined): ModeReport => {
-  const { mode } = control;
-  if (!stopsCycle(mode)) return control;
-  const changing = { ...control, mode: `changing to ${mode}` };
-  if (!lamps || isCycling(lamps)) return changing;
-  const shown = Object.values(lamps);
-  if (shown.length === 0) return { ...changing, reason: 'lampDriverLost' };
-  return shown.some(isFlashing) === (mode === 'flash') ? control : changing;
-};
 
 type JournalFact = Extract<JournalLine, { kind: 'fact' }>['event'];
 

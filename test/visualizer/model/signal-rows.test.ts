@@ -75,15 +75,3 @@ test('an alarm that concerns no signal is listed apart', () => {
     { unacknowledged: ['stranger'] },
   ]);
 });
-
-test.each([
-  [{ EW: 'green', NS: 'red' }, 'changing to dark'],
-  [{ EW: 'dark', NS: 'dark' }, 'dark'],
-  [{}, 'unknown'],
-] as const)('a signal that is ordered dark and shows %o is in the mode %s', (lamps, mode) => {
-  const { rows } = buildTable(
-    { t: 2, node: 'n1', kind: 'mode', mode: 'dark', reason: 'override' },
-    { t: 2, node: 'n1', kind: 'lamps', intersection: 'x1', lamps },
-  );
-  expect(rows[0]?.control?.mode).toBe(mode);
-});
