@@ -15,6 +15,7 @@ import { auditOptions } from '../options/district-connection.ts';
 import { UNKNOWN_OUTCOME, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
 import { integerInRange } from '../options/options.ts';
 import { formatChanges, formatHistory } from '../output/history-text.ts';
+import { describeLastingPlan, finishPlanChange, formatPlanEffect } from '../output/plan-text.ts';
 
 interface Options {
   readonly last?: number;
@@ -51,7 +52,8 @@ const definition = new ClusterCommand('history', { toleratesMistakes: true })
       },
     ],
     exits: {
-      0: 'the history was printed, or the old values are in force',
+      0: 'the history was printed, or the old values are in effect',
+      1: 'the old values are committed, but a signal has not confirmed them',
       2: USAGE_OR_DISTRICT_ERROR,
       5: UNKNOWN_OUTCOME,
     },
@@ -61,16 +63,23 @@ export const historyCommand = withDistrictAction(
   definition,
   async ({ district, read, run }, { undo: number, reason, ...selection }: Options) => {
     if (number !== undefined) {
-      const { result, finish } = await run({
+      const completion = await run({
         needsHistory: true,
         prepare: (session) => undoEntry(session, { number, reason }),
+        committed: ({ commitMs, changes }) =>
+          [
+            `undid entry ${number} after ${formatDuration(commitMs)}`,
+            ...formatChanges(changes),
+          ].join('\n'),
+        settled: formatPlanEffect,
+        inForce: describeLastingPlan,
       });
-      const { index, commitMs = 0, changes } = result;
-      const outcome =
-        index === undefined
-          ? `the values from before entry ${number} are in force already`
-          : `undid entry ${number} after ${formatDuration(commitMs)}`;
-      return finish(0, result, [outcome, ...formatChanges(changes)].join('\n'));
+      const { result, finish } = completion;
+      if (result.unchanged) {
+        const text = `the values from before entry ${number} are in force already`;
+        return finish(0, { outcome: 'done', ...result }, text);
+      }
+      return finishPlanChange(completion);
     }
     const { result, finish } = await read(
       async (session) => {

@@ -13,11 +13,7 @@ import { readDistrictFile, shippedDistrict } from '../../runtime/district/files/
 import { toDistrictOutput } from '../../runtime/district/files/district-writer.ts';
 import { buildAgreedDistrict } from '../../runtime/district/operator/agreed-district.ts';
 import type { DistrictSession } from '../../runtime/district/operator/district-session.ts';
-import {
-  adoptPlan,
-  findUnconfirmed,
-  type PlanResult,
-} from '../../runtime/district/operator/plan-adoption.ts';
+import { adoptPlan, type PlanResult } from '../../runtime/district/operator/plan-adoption.ts';
 import {
   adoptNamedPlan,
   commitProposal,
@@ -46,15 +42,16 @@ import { UNKNOWN_OUTCOME, USAGE_OR_DISTRICT_ERROR } from '../options/documented-
 import { positiveDurationUpTo } from '../options/durations.ts';
 import { forceOption } from '../options/force-option.ts';
 import { readInvocation } from '../options/invocation.ts';
-import { type Completion, createProgressPrinter, warn } from '../options/operator-command.ts';
+import { createProgressPrinter, warn } from '../options/operator-command.ts';
 import { operatorOptions } from '../options/options.ts';
 import { parseDurationWithUnit } from '../options/order-expiry.ts';
 import { parseOffsets, parseSplits } from '../options/plan-options.ts';
 import {
+  describeLastingPlan,
+  finishPlanChange,
   formatPlanCommit,
   formatPlanEffect,
   formatPlanRelease,
-  formatPlanResult,
   formatProposal,
   formatSuspension,
 } from '../output/plan-text.ts';
@@ -221,16 +218,8 @@ const createTexts = (request: Request) => ({
     return `${formatPlanCommit(`plan ${result.plan} committed`, result)}\n${suspension}`;
   },
   settled: formatPlanEffect,
-  inForce: ({ plan, byHand, replacedBy }: PlanResult) =>
-    replacedBy === undefined
-      ? `The ${byHand ? `plan ${plan}` : 'change'} stays in force, and takes effect as soon as nothing stands in its way.`
-      : undefined,
+  inForce: describeLastingPlan,
 });
-
-const finishChange = ({ result, finish }: Completion<PlanResult>): void => {
-  const outcome = findUnconfirmed(result).length === 0 ? 'done' : 'pending';
-  finish(outcome === 'done' ? 0 : 1, { outcome, ...result }, formatPlanResult(result));
-};
 
 /** Prints the differences of a proposal, and commits it unless this is a dry run. */
 const reviewAndCommit = async (
@@ -258,7 +247,7 @@ const reviewAndCommit = async (
       return { ...dispatch, result: () => ({ ...dispatch.result(), differences }) };
     },
   });
-  finishChange(completion);
+  finishPlanChange(completion);
 };
 
 const edit = async (request: Request): Promise<void> => {
@@ -333,7 +322,7 @@ const runNamedPlan = async (id: string, request: Request): Promise<void> => {
       return adoptNamedPlan(session, district, { id, ...readForS(request) });
     },
   });
-  finishChange(completion);
+  finishPlanChange(completion);
 };
 
 const runFile = async (planFile: string, request: Request): Promise<void> => {
@@ -349,5 +338,5 @@ const runFile = async (planFile: string, request: Request): Promise<void> => {
         problemsError(planFile, list(problems), 'nothing was proposed'),
       ),
   });
-  finishChange(completion);
+  finishPlanChange(completion);
 };

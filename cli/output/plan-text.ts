@@ -9,6 +9,7 @@ import type { PlanReleaseResult } from '../../runtime/district/operator/plan-cha
 import type { PlanProposal } from '../../runtime/district/operator/plan-proposal.ts';
 import { formatDuration } from '../../runtime/durations.ts';
 import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
+import type { Completion } from '../options/operator-command.ts';
 import { formatNodeTimes, formatOptionalDuration } from './node-times.ts';
 
 export const formatPlanCommit = (
@@ -67,6 +68,21 @@ export const formatSuspension = (
 ): string => {
   const end = forS === undefined ? 'until' : `for ${formatTimeSpan(forS * 1000)}, or until`;
   return `${plan} runs by hand. The schedule is suspended ${end} you run: ${resume}`;
+};
+
+/** Says what stays in force after the wait has ended without the effect. */
+export const describeLastingPlan = ({
+  plan,
+  byHand,
+  replacedBy,
+}: PlanResult): string | undefined =>
+  replacedBy === undefined
+    ? `The ${byHand ? `plan ${plan}` : 'change'} stays in force, and takes effect as soon as nothing stands in its way.`
+    : undefined;
+
+export const finishPlanChange = ({ result, finish }: Completion<PlanResult>): void => {
+  const outcome = findUnconfirmed(result).length === 0 ? 'done' : 'pending';
+  finish(outcome === 'done' ? 0 : 1, { outcome, ...result }, formatPlanResult(result));
 };
 
 export const formatPlanResult = (result: PlanResult): string => {

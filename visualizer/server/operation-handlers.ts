@@ -1,4 +1,5 @@
 /** Maps each operation of `model/operations.ts` to the dispatch of its CLI command, and words the result. */
+import { isPlanReleased } from '../../machines/district/commands/plan-ids.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { formatNames } from '../../protocol/list-text.ts';
 import { undoEntry } from '../../runtime/district/history/undo-command.ts';
@@ -54,9 +55,18 @@ export const reportOrder = (results: readonly OrderResult[]): Report => {
   return { status: 'pending', text: `${text} ${note}` };
 };
 
+const RESUMED =
+  'the schedule selects the plan again. The column Plan shows when each signal runs it.';
+
 const reportPlan = (result: PlanResult): Report => {
   const pending = findUnconfirmed(result);
   if (result.unchanged) return { status: 'done', text: 'the district already has these values.' };
+  if (isPlanReleased({ id: result.plan })) return { status: 'done', text: RESUMED };
+  if (result.nodes.length === 0)
+    return {
+      status: 'done',
+      text: 'the values are committed, and apply whenever their plan runs.',
+    };
   if (pending.length === 0)
     return { status: 'done', text: 'it is in effect at every signal that runs the plan.' };
   const text = result.replacedBy
@@ -125,7 +135,7 @@ const handlers: {
   resumeSchedule: (_, { run }) =>
     run({
       prepare: releasePlan,
-      ended: () => ({ text: 'the schedule selects the plan again.' }),
+      ended: () => ({ text: RESUMED }),
     }),
 
   editTiming: (edit, { district, run }) =>
@@ -136,24 +146,14 @@ const handlers: {
         return commitProposal(session, proposal);
       },
       committed: awaitsLamps,
-      ended: (result) =>
-        result.nodes.length === 0 && !result.unchanged
-          ? { text: 'the plan has these values the next time that it runs.' }
-          : reportPlan(result),
+      ended: reportPlan,
     }),
 
   undo: ({ number, atMs }, { reason, run }) =>
     run({
       prepare: (session) => undoEntry(session, { number, atMs, reason }),
-      ended: ({ obstructed }) =>
-        obstructed.length === 0
-          ? {
-              text: 'the old values are committed. A signal takes them up at its next safe change.',
-            }
-          : {
-              status: 'pending',
-              text: `the old values are committed, but ${formatNames(obstructed)} cannot follow them yet.`,
-            },
+      committed: awaitsLamps,
+      ended: reportPlan,
     }),
 };
 

@@ -1,23 +1,25 @@
 /** Undoes an entry of the history on behalf of an operator. The session needs the history. */
 
-import { runsNamedPlan } from '../../../machines/district/commands/plan-ids.ts';
+import { isPlanReleased } from '../../../machines/district/commands/plan-ids.ts';
+import { apply } from '../../../machines/district/replicated-state/apply-command.ts';
 import { readAudit } from '../../../protocol/cluster/audit.ts';
+import { canonicalJson } from '../../../protocol/digest.ts';
+import { planOf } from '../../../protocol/district/log/free-plans.ts';
 import { listHistory } from '../../../protocol/district/log/history.ts';
-import { OperatorError, UnknownOutcomeError } from '../../files/operator-error.ts';
+import type { Command, State } from '../../../protocol/district/log/log-commands.ts';
+import type { Plan } from '../../../protocol/district/plan.ts';
+import { OperatorError } from '../../files/operator-error.ts';
 import type { Dispatch } from '../operator/command-runner.ts';
 import type { DistrictSession } from '../operator/district-session.ts';
-import { withObstacleSurvey } from '../operator/obstacle-survey.ts';
+import type { PlanResult } from '../operator/plan-adoption.ts';
+import { commitTimings } from '../operator/plan-change.ts';
+import { requireActivePlan } from '../operator/plan-proposal.ts';
 import type { ChangeRow } from './change-rows.ts';
 import { deriveUndo } from './undo.ts';
 
-export interface UndoResult {
+export interface UndoResult extends PlanResult {
   readonly undone: number;
   readonly changes: readonly ChangeRow[];
-  /** The log index of the last command. Absent if the old values were in force already. */
-  readonly index?: number;
-  readonly commitMs?: number;
-  /** The intersections whose running timing changes, but which cannot follow it yet. */
-  readonly obstructed: readonly string[];
 }
 
 interface UndoRequest {
@@ -27,6 +29,18 @@ interface UndoRequest {
   readonly reason?: string | undefined;
 }
 
+/** Returns the plan that runs after some commands, with the intersections that must confirm it. */
+const findChangedTimings = (state: State, commands: readonly Command[]): Plan => {
+  const before = planOf(state);
+  const after = requireActivePlan(commands.reduce((next, command) => apply(next, command), state));
+  // The leader replaces a released plan at once.
+  if (isPlanReleased(after)) return { ...after, intersections: [] };
+  const kept = new Set(before?.id === after.id ? before.intersections.map(canonicalJson) : []);
+  const intersections = after.intersections.filter((one) => !kept.has(canonicalJson(one)));
+  return { ...after, intersections };
+};
+
+/** Like an edit, an undo ends when the lamps follow whatever it changes in the running plan. */
 export const undoEntry = async (
   session: DistrictSession,
   { number, atMs, reason }: UndoRequest,
@@ -40,28 +54,9 @@ export const undoEntry = async (
   if ('code' in undo) throw new OperatorError(`entry ${number} cannot be undone: ${undo.problem}`);
   const by = { ...client.author(), reason: `undoes entry ${number}${reason ? `: ${reason}` : ''}` };
   const commands = undo.commands.map((command) => ({ ...command, by }));
-  for (const command of commands) client.assertAllowed?.(command);
-  let committed: { index: number; commitMs: number } | undefined;
-  const send = async () => {
-    for (const command of commands) {
-      const { index, ms } = await client.commit(command).catch((error: unknown) => {
-        if (!committed || !(error instanceof OperatorError)) throw error;
-        throw new UnknownOutcomeError(`${error.message}\nA part is undone; run the command again.`);
-      });
-      committed = { index, commitMs: (committed?.commitMs ?? 0) + ms };
-    }
+  const dispatch = commitTimings(session, commands, findChangedTimings(session.state(), commands));
+  return {
+    ...dispatch,
+    result: () => ({ ...dispatch.result(), undone: number, changes: undo.changes }),
   };
-  const running = session.state().plan;
-  const intersections = undo.changes.flatMap(({ plan, intersections: ids }) =>
-    plan === undefined || (running && runsNamedPlan(running, plan)) ? ids : [],
-  );
-  const result = () => ({
-    undone: number,
-    changes: undo.changes,
-    ...committed,
-    obstructed: [...new Set(intersections)].filter((id) =>
-      session.findObstacle(id, { ignores: ['startUp'] }),
-    ),
-  });
-  return withObstacleSurvey(session, { send, result }, { intersections });
 };

@@ -15,6 +15,8 @@ import {
   toEdits,
 } from '../../../protocol/district/log/agreed-plans.ts';
 import { createAdoptCommand } from '../../../protocol/district/log/free-plans.ts';
+import type { Command } from '../../../protocol/district/log/log-commands.ts';
+import type { Plan } from '../../../protocol/district/plan.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../files/operator-error.ts';
 import type { Dispatch } from './command-runner.ts';
@@ -57,30 +59,47 @@ export const commitSettings = (
   changes: readonly SettingChange[],
 ): Dispatch<PlanResult> => {
   const running = requireActivePlan(session.state());
-  if (changes.length === 0) {
-    const noCommit = { index: 0, term: 0, commitMs: 0, nodes: [], uncoordinated: [] };
-    return { result: () => ({ plan: running.id, ...noCommit, unchanged: true }) };
-  }
   const timings = changes.flatMap(({ after }) =>
     after.kind === 'timing' && after.value && runsNamedPlan(running, after.plan)
       ? { ...after.value, id: after.intersection }
       : [],
   );
+  const batches = changes.length === 0 ? [] : batchSettings(toEdits(changes));
+  const commands = batches.map((settings): Command => ({ kind: 'plans.edit', settings }));
+  return commitTimings(session, commands, { ...running, intersections: timings });
+};
+
+/**
+ * Commits commands, and waits until the lamps follow the timings that they set.
+ *
+ * @param plan The plan that runs afterwards, with only the intersections whose timing changes.
+ */
+export const commitTimings = (
+  session: DistrictSession,
+  commands: readonly Command[],
+  plan: Plan,
+): Dispatch<PlanResult> => {
+  if (commands.length === 0) {
+    const noCommit = { index: 0, term: 0, commitMs: 0, nodes: [], uncoordinated: [] };
+    return { result: () => ({ plan: plan.id, ...noCommit, unchanged: true }) };
+  }
+  const formerId = session.state().plan?.id;
   const dispatch = commitAndWatch(session, {
-    commands: batchSettings(toEdits(changes)).map((settings) => ({ kind: 'plans.edit', settings })),
-    plan: { ...running, intersections: timings },
-    ids: new Set(timings.map(({ id }) => id)),
+    commands,
+    plan,
+    ids: new Set(plan.intersections.map(({ id }) => id)),
     findReplacement: () => {
       const id = session.state().plan?.id;
-      return id === running.id ? undefined : id;
+      return id === formerId || id === plan.id ? undefined : id;
     },
   });
   return {
     ...dispatch,
     result: () => {
       const result = dispatch.result();
-      // If the schedule has started another plan, no lamps have anything to confirm.
-      return result.replacedBy === undefined ? result : { ...result, nodes: [] };
+      // If the schedule has started another plan than the edited one, no lamps have anything to confirm.
+      const isSuperseded = result.replacedBy !== undefined && plan.id === formerId;
+      return isSuperseded ? { ...result, nodes: [] } : result;
     },
   };
 };

@@ -36,12 +36,18 @@ test('the history undoes a change by its number, as the sheet shows', {
   });
   expect(await read('plan FILE')).not.toEqual(before);
 
-  await succeed(scene, `history FILE --undo ${entry.number} --by bob --reason worse`);
+  const undo = await succeed(scene, `history FILE --undo ${entry.number} --by bob --reason worse`);
+  expect(undo.text).toMatch(new RegExp(`undid entry.*x${scene.k}: in effect after`, 's'));
   expect(await read('plan FILE')).toEqual(before);
   expect((await succeed(scene, 'history FILE --last 1')).text).toMatch(
     new RegExp(`bob: .*offset: 7 → .*reason: undoes entry ${entry.number}: worse`, 's'),
   );
   expect(await scene.town.run('history FILE --undo 99')).toMatchObject({ code: 2 });
+
+  const [last] = (await read('history FILE --last 1')).history;
+  scene.town.killNode(scene.k);
+  const pending = await scene.town.run(fill(`history FILE --undo ${last.number}`, scene));
+  expect([pending.code, pending.text]).toEqual([1, expect.stringContaining('did not confirm')]);
 });
 
 describe('a timed order', { tags: ['posix'] }, () => {

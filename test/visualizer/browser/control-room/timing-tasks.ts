@@ -63,7 +63,9 @@ export const testTimingTasks = (room: ControlRoom): void => {
     const number = await entry.getByRole('rowheader').innerText();
     await entry.getByRole('button', { name: 'Undo' }).press('Enter');
     const title = `Undo entry ${number} (ann (key ann): changes plan AM at x1)`;
-    expect(await readOutcome(await confirm(page, title, 'no better'))).toMatch(/^Done/);
+    expect(await readOutcome(await confirm(page, title, 'no better'))).toMatch(
+      /^Done .* in effect/,
+    );
     await page.getByText(`Reason: undoes entry ${number}: no better`).waitFor();
     expect(await readSplits('x1', 'AM')).toEqual([10, 6]);
     expect(errors).toEqual([]);
