@@ -18,8 +18,11 @@ import { TestDistrict } from './test-district.ts';
 const PERIOD = { fromMs: 0, toMs: 3_600_000 };
 const createText = (length: number) => Array.from({ length }, (_, k) => 'abcdefg'[k % 7]).join('');
 
-/** @param bytesPerS The speed of the link, by which each request is delayed for its response. */
-const start = async (readEventLog: ReadExcerpt | undefined, bytesPerS = Infinity) => {
+/** Each request is delayed by the time that the link takes for it and its response. */
+const start = async (
+  readEventLog: ReadExcerpt | undefined,
+  { bytesPerS = Infinity, roundTripMs = 0 } = {},
+) => {
   const town = new TestDistrict(1);
   const cabinet = await town.open('n1', {
     create: (options) => createNode({ ...options, readEventLog }),
@@ -36,7 +39,10 @@ const start = async (readEventLog: ReadExcerpt | undefined, bytesPerS = Infinity
   node.survey(0, { alarms: true });
   await town.advance(200);
   const askForEventLog: typeof node.askForEventLog = (to, ask) =>
-    town.clock.setTimeout(() => node.askForEventLog(to, ask), (1000 * ask.charsMax) / bytesPerS);
+    town.clock.setTimeout(
+      () => node.askForEventLog(to, ask),
+      roundTripMs + (1000 * ask.charsMax) / bytesPerS,
+    );
   const client = new EventLogClient({ node: { ...node, askForEventLog }, reports }, town.clock);
   const fetch = async (period = PERIOD): Promise<string> => {
     let result: string | undefined;
@@ -53,19 +59,28 @@ const start = async (readEventLog: ReadExcerpt | undefined, bytesPerS = Infinity
   return { town, cabinet, node, sizes, fetch };
 };
 
-test('parts grow to their limit on a fast link', async () => {
-  const text = createText(300_000);
-  const { fetch, sizes } = await start(async () => ({ text }));
-  expect(await fetch()).toBe(text);
-  expect([sizes[0], Math.max(...sizes)]).toEqual([PART_CHARS_MIN, PART_CHARS_MAX]);
-});
+test.each([0, 600])(
+  'parts grow to their limit on a wide link with a round trip of %i ms',
+  async (roundTripMs) => {
+    const text = createText(300_000);
+    const { fetch, sizes } = await start(async () => ({ text }), { roundTripMs });
+    expect(await fetch()).toBe(text);
+    expect([sizes[0], Math.max(...sizes)]).toEqual([PART_CHARS_MIN, PART_CHARS_MAX]);
+  },
+);
 
-test('parts keep their smallest size on a link of 96 kbit/s', async () => {
-  const text = createText(30_000);
-  const { fetch, sizes } = await start(async () => ({ text }), 12_000);
-  expect(await fetch()).toBe(text);
-  expect(Math.max(...sizes)).toBe(PART_CHARS_MIN);
-});
+test.each([0, 600])(
+  'parts keep their smallest size at 96 kbit/s with a round trip of %i ms',
+  async (roundTripMs) => {
+    const text = createText(30_000);
+    const { fetch, sizes } = await start(async () => ({ text }), {
+      bytesPerS: 12_000,
+      roundTripMs,
+    });
+    expect(await fetch()).toBe(text);
+    expect(Math.max(...sizes)).toBe(PART_CHARS_MIN);
+  },
+);
 
 test('a node that reads for a long time does not count as unreachable', async () => {
   const { town, fetch } = await start(

@@ -172,11 +172,14 @@ async function* readFileRecords(
   const start = isInTail(position, options) ? 0 : await startOffsets.find(file, sinceMs);
   for await (const line of createInterface({ input: file.createReadStream({ start }) })) {
     if (line === '') continue;
-    if (!isInTail(position, options) && readLastEventTime(line) < sinceMs) {
+    // Once the period has begun, nearly every line is needed, so it is parsed only once.
+    const parsed = typeof position.previous === 'object' ? parseRecord(line) : undefined;
+    const lastMs = parsed?.events.at(-1)?.at ?? readLastEventTime(line);
+    if (!isInTail(position, options) && lastMs < sinceMs) {
       position.previous = line;
       continue;
     }
-    const record = parseRecord(line);
+    const record = parsed ?? parseRecord(line);
     if (!record) damaged += 1;
     else if (record.counter > (counters.get(record.run) ?? 0)) {
       counters.set(record.run, record.counter);

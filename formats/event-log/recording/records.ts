@@ -11,12 +11,13 @@
  * The format is text so that it can be inspected with any tool, and so that a torn write affects
  * only one line.
  */
-import { digestOf } from '../../../protocol/digest.ts';
 import { type CabinetEvent, TICK_MS } from './cabinet-event.ts';
 
 const CHECKSUM_CHARS = 8;
 /** An offset spans decades if the clock was corrected within the record. */
-const EVENT = /^(\d{1,12}):(\d{1,5}):(\d{1,5})$/;
+const EVENT = / (\d{1,12}):(\d{1,5}):(\d{1,5})(?= )/g;
+const HEAD = /^(\S*) (\S*) (\S*)/;
+const BASE_AND_LAST_OFFSET = /^(-?\d+) .* (\d+):/;
 
 export interface CabinetRecord {
   /** Identifies the process instance that wrote the record. It changes on every restart. */
@@ -39,22 +40,31 @@ export const formatRecord = ({ run, counter, events }: CabinetRecord): string =>
 
 /** Parses a line. Returns undefined if the line is truncated or corrupt. */
 export const parseRecord = (line: string): CabinetRecord | undefined => {
-  const end = line.lastIndexOf(' ');
-  const text = line.slice(0, Math.max(0, end));
-  if (end < 0 || line.slice(end + 1) !== checksumOf(text)) return undefined;
-  const [first = '', run = '', counter = '', ...eventFields] = text.split(' ');
-  const events = eventFields.flatMap((part): CabinetEvent[] => {
-    const [, offset, code, parameter] = EVENT.exec(part) ?? [];
-    const at = (Number(first) + Number(offset)) * TICK_MS;
-    return offset === undefined ? [] : [{ at, code: Number(code), parameter: Number(parameter) }];
-  });
+  const end = line.length - CHECKSUM_CHARS - 1;
+  if (line[end] !== ' ' || !line.endsWith(checksumOf(line.slice(0, end)))) return undefined;
+  const [, first, run = '', counter] = HEAD.exec(line) ?? [];
+  const baseTicks = Number(first);
+  const events: CabinetEvent[] = [];
+  for (let match = EVENT.exec(line); match; match = EVENT.exec(line)) {
+    const at = (baseTicks + Number(match[1])) * TICK_MS;
+    events.push({ at, code: Number(match[2]), parameter: Number(match[3]) });
+  }
   return events.length === 0 ? undefined : { run, counter: Number(counter), events };
 };
 
 /** Returns the time of a line's last event, or NaN. Unlike `parseRecord`, it validates nothing. */
 export const readLastEventTime = (line: string): number => {
-  const lastField = line.slice(line.lastIndexOf(' ', line.lastIndexOf(':')) + 1);
-  return (Number.parseInt(line, 10) + Number.parseInt(lastField, 10)) * TICK_MS;
+  const match = BASE_AND_LAST_OFFSET.exec(line);
+  return (Number(match?.[1]) + Number(match?.[2])) * TICK_MS;
 };
 
-const checksumOf = (text: string): string => digestOf(text).slice(-CHECKSUM_CHARS);
+/**
+ * The low 32 bits of `digestOf(text)`, which hashes the text in quotes. A week has 400,000 records,
+ * so only these bits are computed, without encoding the text.
+ */
+const checksumOf = (text: string): string => {
+  const quoted = `"${text}"`;
+  let hash = 0x84222325;
+  for (let k = 0; k < quoted.length; k += 1) hash = Math.imul(hash ^ quoted.charCodeAt(k), 0x1b3);
+  return (hash >>> 0).toString(16).padStart(CHECKSUM_CHARS, '0');
+};

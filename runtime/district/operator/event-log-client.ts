@@ -17,7 +17,7 @@ import { OperatorError } from '../../files/operator-error.ts';
 
 /** The first and smallest part. With its headers, it occupies a link of 96 kbit/s for 0.2 s. */
 export const PART_CHARS_MIN = 1_536;
-/** Parts grow while a round trip is shorter than this, and shrink while it is longer. */
+/** Parts grow while they occupy the link for less than this, and shrink while it is more. */
 const PART_TARGET_MS = 100;
 const RESPONSE_TIMEOUT_MS = PART_WAIT_MS_MAX + 1_500;
 /** A node counts as unreachable after this many requests in a row without a response. */
@@ -39,6 +39,27 @@ type Part = InboundMessageOf<'node.logPart'>;
 interface Connection {
   readonly node: Pick<GreenwaveNode, 'watch' | 'askForEventLog'>;
   readonly reports: { readonly byNode: ReadonlyMap<string, { servesEventLog?: boolean }> };
+}
+
+/**
+ * A slow round trip can mean a narrow link or a long one. A part of one character tells them apart:
+ * only the time beyond the shortest round trip is that for which a part occupies the link.
+ */
+class PartSizer {
+  charsMax = PART_CHARS_MIN;
+  #shortestMs = Number.POSITIVE_INFINITY;
+  #hasProbed = false;
+
+  record(elapsedMs: number): void {
+    this.#shortestMs = Math.min(this.#shortestMs, elapsedMs);
+    if (!this.#hasProbed && this.#shortestMs > PART_TARGET_MS) {
+      [this.charsMax, this.#hasProbed] = [1, true];
+      return;
+    }
+    const occupiedMs = elapsedMs - (this.#hasProbed ? this.#shortestMs : 0);
+    const scaled = this.charsMax * Math.min(2, PART_TARGET_MS / Math.max(1, occupiedMs));
+    this.charsMax = Math.max(PART_CHARS_MIN, Math.min(PART_CHARS_MAX, Math.round(scaled)));
+  }
 }
 
 export class EventLogClient {
@@ -70,10 +91,11 @@ export class EventLogClient {
     const { now } = this.#clock;
     const ticket = ++this.#lastTicket;
     const startMs = now();
-    let [text, charsMax, failures] = ['', PART_CHARS_MIN, 0];
+    const sizer = new PartSizer();
+    let [text, failures] = ['', 0];
     while (failures < ATTEMPTS_MAX) {
       signal?.throwIfAborted();
-      const ask = { ...request, ticket, offset: text.length, charsMax };
+      const ask = { ...request, ticket, offset: text.length, charsMax: sizer.charsMax };
       const { part, elapsedMs } = await this.#takeTurn(() => this.#ask(node, ask));
       failures = part ? 0 : failures + 1;
       if (part?.problem !== undefined) {
@@ -85,8 +107,7 @@ export class EventLogClient {
       if (text.length >= (part?.total ?? EXCERPT_CHARS_MAX)) return text;
       if (!part?.data && now() - startMs > PREPARATION_MS_MAX)
         throw new OperatorError(`${node} ${PROBLEMS.unreadable}`);
-      const scaled = Math.round(charsMax * Math.min(2, PART_TARGET_MS / Math.max(1, elapsedMs)));
-      charsMax = Math.max(PART_CHARS_MIN, Math.min(PART_CHARS_MAX, scaled));
+      if (part?.data !== '') sizer.record(elapsedMs);
     }
     throw new OperatorError(
       `${node} does not respond, so its event log is not available; check its cabinet and its link`,

@@ -11,6 +11,7 @@ import {
 } from '../../../../formats/event-log/files/cabinet-files.ts';
 import { mergeRecords } from '../../../../formats/event-log/recording/merge-records.ts';
 import { formatRecord, parseRecord } from '../../../../formats/event-log/recording/records.ts';
+import { digestOf } from '../../../../protocol/digest.ts';
 import { removeFolder } from '../../../remove-folder.ts';
 
 const MAY = Date.UTC(2026, 4, 12, 8);
@@ -45,6 +46,8 @@ test('a record round-trips, and a truncated record is rejected', () => {
   const record = { run: 'k3x9a1', counter: 7, events: [event(1.2, 1), event(1.9, 82)] };
   const text = formatRecord(record);
   expect(parseRecord(text)).toEqual(record);
+  // Stored logs have this checksum.
+  expect(text.slice(-8)).toBe(digestOf(text.slice(0, -9)).slice(-8));
   for (let length = 0; length < text.length; length += 1) {
     expect(parseRecord(text.slice(0, length)), text.slice(0, length)).toBeUndefined();
   }
