@@ -40,7 +40,12 @@ const startServer = async () => {
   const openPage = async () => {
     const source = new LiveSource(`127.0.0.1:${(server.address() as AddressInfo).port}`, 'token');
     const connection = signal<ConnectionState>({ state: 'connecting' });
-    const page = new OperatorModel({ source, connection, currency: signal('present' as const) });
+    const page = new OperatorModel({
+      source,
+      connection,
+      currency: signal('present' as const),
+      isDeserted: signal(false),
+    });
     source.open({
       onSnapshot: () => {},
       onLines: () => {},

@@ -438,6 +438,13 @@ export const countNodes = ({ nodes }: DistrictView): { upCount: number; count: n
   return { upCount, count: members.length };
 };
 
+/** False while the district starts, because a node of which nothing is known yet is not lost. */
+export const hasLostAllNodes = ({ nodes }: DistrictView): boolean => {
+  const members = [...nodes.values()].filter(({ isRetired }) => !isRetired);
+  const isLost = (node: NodeView) => node.standing !== 'up' && roleOf(node) !== 'unknown';
+  return members.length > 0 && members.every(isLost);
+};
+
 /** Returns the leader with the highest term, or undefined if no node is a leader. */
 export const leaderOf = ({ nodes }: Pick<DistrictView, 'nodes'>): NodeView | undefined => {
   let leader: NodeView | undefined;

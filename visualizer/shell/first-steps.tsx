@@ -4,8 +4,10 @@
  */
 import { useMemo } from 'preact/hooks';
 import { layOutCorridors } from '../../simulation/time-space/corridor.ts';
+import { ConfirmedButton } from '../elements/confirmed-button.tsx';
 import { leaderOf } from '../model/district-view.ts';
 import {
+  formatCall,
   type GuidedAction,
   listRestarts,
   planFireEngine,
@@ -15,6 +17,8 @@ import type { ViewModel } from '../view-model/view-model.ts';
 import { ReplayShortcut } from '../views/cluster/replay-bar.tsx';
 import { onSingleClick } from './single-click.ts';
 import './first-steps.css';
+
+const FIRE_ENGINE = 'Send a fire engine…';
 
 const perform = (model: ViewModel, action: GuidedAction): void => {
   model.goLive();
@@ -39,6 +43,7 @@ export const FirstSteps = ({ model }: { model: ViewModel }) => {
   if (!model.can('kill')) return null;
   const leader = leaderOf(district)?.node;
   const attempt = model.attempt.value;
+  const fireEngine = planFireEngine(district, corridor);
   // `aria-disabled` keeps the keyboard focus on a button while there is no leader.
   const renderButton = (label: string, action: GuidedAction | undefined, key: string) => (
     <button
@@ -60,7 +65,17 @@ export const FirstSteps = ({ model }: { model: ViewModel }) => {
         {district.network.sides.length > 0
           ? renderButton('Reconnect the network', { kind: 'heal' }, 'network')
           : renderButton('Cut the network', planPartition(district), 'network')}
-        {renderButton('Send a fire engine', planFireEngine(district, corridor), 'preempt')}
+        {!fireEngine ? (
+          renderButton(FIRE_ENGINE, undefined, 'preempt')
+        ) : (
+          <ConfirmedButton
+            key="preempt"
+            model={model}
+            label={FIRE_ENGINE}
+            title={formatCall(district, fireEngine)}
+            onConfirm={() => perform(model, fireEngine)}
+          />
+        )}
         {listRestarts(district).map((node) =>
           renderButton(`Restart ${node}`, { kind: 'restart', node }, `restart ${node}`),
         )}

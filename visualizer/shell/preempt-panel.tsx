@@ -4,8 +4,9 @@
  */
 import { useState } from 'preact/hooks';
 import type { Stop } from '../../protocol/district/log/route.ts';
+import { ConfirmedButton } from '../elements/confirmed-button.tsx';
 import { type DistrictView, formatIntersection } from '../model/district-view.ts';
-import { computeCallS } from '../model/guide/guided-actions.ts';
+import { computeCallS, formatCall, type PreemptAction } from '../model/guide/guided-actions.ts';
 import { listPreemptions } from '../model/preemptions.ts';
 import type { ViewModel } from '../view-model/view-model.ts';
 import { PreemptionItem } from '../views/signals/preemption-item.tsx';
@@ -32,11 +33,25 @@ export const PreemptPanel = ({ model, district, intersection }: Props) => {
   const group = groups.includes(selectedGroup) ? selectedGroup : (groups[0] ?? '');
   const { route } = model;
   const stop = { intersection, group };
-  const requestPreemption = (stops: readonly Stop[]) =>
-    model.act(
-      { kind: 'preempt', route: [...stops], forS: computeCallS(district, stops) },
-      `Preemption requested for ${stops.map(formatStop).join(', then ')}.`,
+  const renderCall = (label: string, stops: readonly Stop[], onSent?: () => void) => {
+    const action: PreemptAction = {
+      kind: 'preempt',
+      route: [...stops],
+      forS: computeCallS(district, stops),
+    };
+    const notice = `Preemption requested for ${stops.map(formatStop).join(', then ')}.`;
+    return (
+      <ConfirmedButton
+        model={model}
+        label={label}
+        title={formatCall(district, action)}
+        onConfirm={() => void model.act(action, notice).then(onSent)}
+      />
     );
+  };
+  const clearRoute = () => {
+    route.value = [];
+  };
   return (
     <section aria-label="Preemption">
       <h2>Preempt {intersection}</h2>
@@ -52,9 +67,7 @@ export const PreemptPanel = ({ model, district, intersection }: Props) => {
             </option>
           ))}
         </select>
-        <button type="button" onClick={() => void requestPreemption([stop])}>
-          Call green for {computeCallS(district, [stop])} s
-        </button>
+        {renderCall(`Call green for ${computeCallS(district, [stop])} s…`, [stop])}
         <button
           type="button"
           title="Add this signal group to the route, then select the next intersection"
@@ -74,35 +87,17 @@ export const PreemptPanel = ({ model, district, intersection }: Props) => {
           label={formatIntersection(district.streets, intersection)}
         />
       ))}
-      {route.value.length > 0 && <Route route={route} onPreempt={requestPreemption} />}
+      {route.value.length > 0 && (
+        <>
+          <p class="route">{route.value.map(formatStop).join(' → ')}</p>
+          <div class="action-buttons">
+            {renderCall('Preempt route…', route.value, clearRoute)}
+            <button type="button" onClick={clearRoute}>
+              Clear route
+            </button>
+          </div>
+        </>
+      )}
     </section>
-  );
-};
-
-interface RouteProps {
-  readonly route: ViewModel['route'];
-  readonly onPreempt: (stops: readonly Stop[]) => Promise<void>;
-}
-
-const Route = ({ route, onPreempt }: RouteProps) => {
-  const clear = () => {
-    route.value = [];
-  };
-  return (
-    <>
-      <p class="route">{route.value.map(formatStop).join(' → ')}</p>
-      <div class="action-buttons">
-        <button
-          type="button"
-          title="Each intersection turns green before the vehicle arrives"
-          onClick={() => void onPreempt(route.value).then(clear)}
-        >
-          Preempt route
-        </button>
-        <button type="button" onClick={clear}>
-          Clear route
-        </button>
-      </div>
-    </>
   );
 };

@@ -58,11 +58,19 @@ export const Shell = ({ model, onNavigate, opener, onOpenPast }: Props) => {
 };
 
 /**
- * A full-width banner that appears when the connection is lost, because the views are then out of
+ * A full-width banner that appears when the connection or the last node is lost, because the views are then out of
  * date. Otherwise its place is free for a violated invariant.
  */
 const ErrorBanner = ({ model }: { model: ViewModel }) => {
   const connection = model.connection.value;
+  if (connection.state !== 'lost' && model.isDeserted.value) {
+    return (
+      <p class="link-line" role="alert">
+        <strong>No node is running.</strong> Plans, orders, alarms and the history are shown as they
+        were last reported.
+      </p>
+    );
+  }
   if (connection.state !== 'lost') return <ViolationBanner model={model} />;
   return (
     <p class="link-line" role="alert">

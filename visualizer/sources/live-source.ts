@@ -117,13 +117,12 @@ export class LiveSource implements Source, ServiceClient {
   }
 
   can(kind: ActionKind): boolean {
-    return this.#supportedActions.has(kind);
+    return this.readOnly === undefined && this.#supportedActions.has(kind);
   }
 
   async act(action: Action): Promise<void> {
     const { readOnly } = this;
-    if (this.#readOnly !== undefined) throw new Error(readOnly);
-    // Send the action even without a token, because authorisation is the server's responsibility.
+    if (readOnly !== undefined) throw new Error(readOnly);
     const token = this.#token ?? '';
     await this.#request({ kind: 'act', ticket: ++this.#lastTicket, token, action });
   }

@@ -35,6 +35,7 @@ interface PageState {
   readonly source: Source;
   readonly connection: ReadonlySignal<ConnectionState>;
   readonly currency: ReadonlySignal<Currency>;
+  readonly isDeserted: ReadonlySignal<boolean>;
 }
 
 /** A component that reads a getter or calls `may` is updated when the answer changes. */
@@ -119,6 +120,6 @@ export class OperatorModel {
   }
 
   get #isConnected(): boolean {
-    return this.#page.connection.value.state === 'open';
+    return this.#page.connection.value.state === 'open' && !this.#page.isDeserted.value;
   }
 }

@@ -11,7 +11,7 @@ import type { JournalLine } from '../../protocol/district/journal/journal.ts';
 import type { Stop } from '../../protocol/district/log/route.ts';
 import { messageOf } from '../../protocol/error-message.ts';
 import type { Action, ActionKind } from '../model/actions.ts';
-import type { DistrictView, Streets } from '../model/district-view.ts';
+import { type DistrictView, hasLostAllNodes, type Streets } from '../model/district-view.ts';
 import type { Episode } from '../model/episode-view.ts';
 import type { GuidedAction } from '../model/guide/guided-actions.ts';
 import { OutcomeTracker } from '../model/guide/outcome-tracker.ts';
@@ -87,6 +87,12 @@ export class ViewModel implements SourceListener {
   /** While a replay is open, the displayed frame is its current step. */
   readonly replay: ReplayPlayer = new ReplayPlayer((atMs) => this.#showStep(atMs));
   readonly currency: ReadonlySignal<Currency> = computed(() => this.#findCurrency());
+  /** True if the server still answers, as under `greenwave up`, although none of its nodes does. */
+  readonly isDeserted: ReadonlySignal<boolean> = computed(() => {
+    const frame = this.#throttledFrame.value;
+    const hasService = this.source.service?.isAvailable === true && !this.source.logged;
+    return frame?.isLive === true && hasService && hasLostAllNodes(frame.district);
+  });
   readonly operator: OperatorModel = new OperatorModel(this);
   readonly #playbackFrame = signal<PlaybackFrame | undefined>(undefined);
   readonly #throttledFrame = signal<PlaybackFrame | undefined>(undefined);
@@ -235,6 +241,7 @@ export class ViewModel implements SourceListener {
 
   /** True if the source takes such actions now. A component that asks is updated when that changes. */
   can(kind: ActionKind): boolean {
+    if (kind === 'preempt' && this.isDeserted.value) return false;
     const isOpen = this.connection.value.state === 'open';
     return isOpen && this.currency.value === 'present' && this.source.can(kind);
   }

@@ -12,7 +12,7 @@ import {
   waitForActiveState,
   waitForLeader,
 } from './chromium.ts';
-import { confirm, readOutcome, rowOf } from './control-room/operator-steps.ts';
+import { confirm, listCommands, readOutcome, rowOf } from './control-room/operator-steps.ts';
 
 const fixture = new BrowserFixture();
 let sandbox: Sandbox;
@@ -129,6 +129,8 @@ test('the web UI requests preemption along a route, and the intersections are pr
     await page.getByRole('button', { name: 'Add to route' }).click();
   }
   await page.getByRole('button', { name: 'Preempt route' }).click();
+  const dialog = page.getByRole('dialog', { name: /green for EW at x1, then EW at x2\?$/ });
+  await dialog.getByRole('button', { name: 'Confirm' }).click();
   await page.getByText('Preemption requested for x1 EW, then x2 EW.').waitFor();
   await page.locator('tr[data-node=n1]').getByText('preempted').waitFor();
   await page.locator('tr[data-node=n2]').getByText('preempted').waitFor();
@@ -268,7 +270,7 @@ test('the demand slider raises the traffic of a live district and lowers it to z
   expect(errors).toEqual([]);
 });
 
-test('greenwave up takes an operator’s command from the page, and still stops on request', async () => {
+test('greenwave up takes an operator’s command from the page only while a node runs, and still stops on request', async () => {
   const { up, url } = await startUp(1, 13);
   const { page, errors } = await open(fixture.browser, `${url}&view=signals`);
   await waitForLeader(page);
@@ -276,23 +278,24 @@ test('greenwave up takes an operator’s command from the page, and still stops 
   const flash = await confirm(page, 'Set x1 to flash until further notice');
   expect(await readOutcome(flash)).toMatch(/^Done/);
   expect(await rowOf(page, 'x1').innerText()).toMatch(/flash until further notice\s+web UI/);
+  await page.getByRole('button', { name: /Kill the leader \(/ }).click();
+  await page.getByText('No node is running.').waitFor();
+  expect(await listCommands(page)).toEqual([]);
   expect(errors).toEqual([]);
   up.signal('SIGINT');
   expect(await up.ended()).toBe(0);
 });
 
-test('an action without the token is rejected and has no effect', async () => {
-  const { up, url } = await startUp(3, 14);
+test('a tab without the token offers no action', async () => {
+  const { url } = await startUp(1, 14);
   const { page } = await open(fixture.browser, url.replace(/#.*/, ''));
   const leader = await waitForLeader(page);
   await page.getByText('Read-only: open the URL that the command printed').waitFor();
-  await kill(page, leader);
-  await page
-    .getByText('Action failed: missing or invalid token: open the URL that the command printed')
-    .waitFor();
-  expect(up.lines.filter((line) => line.kind === 'process' && line.standing === 'ended')).toEqual(
-    [],
-  );
+  await page.keyboard.press('2');
+  await page.getByRole('button', { name: leader, exact: true }).click();
+  await page.getByRole('region', { name: `Node ${leader}` }).waitFor();
+  const labels = await page.locator('.side-panel button').allInnerTexts();
+  expect(labels).toEqual(['Open intersection view (I)', '✕']);
 });
 
 test('the web UI reports a lost connection, and reconnects when the district restarts', async () => {

@@ -8,13 +8,20 @@ import { computeMaxChangeS, type Stop } from '../../../protocol/district/log/rou
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { Corridor } from '../../../simulation/time-space/corridor.ts';
 import type { Action } from '../actions.ts';
-import { type DistrictView, leaderOf, listNodesById } from '../district-view.ts';
+import {
+  type DistrictView,
+  formatIntersection,
+  leaderOf,
+  listNodesById,
+} from '../district-view.ts';
 
 /** Limits that keep the description of the outcome short. */
 const CUT_OFF_NODES_MAX = 2;
 const ROUTE_STOPS_MAX = 3;
 const RESTARTS_MIN = 3;
 const PREEMPTION_S_MIN = 20;
+
+export type PreemptAction = Extract<Action, { kind: 'preempt' }>;
 
 export type GuidedAction = Extract<
   Action,
@@ -75,6 +82,14 @@ export const computeCallS = ({ streets }: DistrictView, route: readonly Stop[]):
   return Math.ceil(Math.max(PREEMPTION_S_MIN, ...stops.map(computeMaxChangeS)));
 };
 
+/** Returns a preemption as the phrase of its confirmation. */
+export const formatCall = ({ streets }: DistrictView, { route, forS }: PreemptAction): string => {
+  const stops = route.map(
+    (stop) => `${stop.group} at ${formatIntersection(streets, stop.intersection)}`,
+  );
+  return `Call ${forS} s of green for ${stops.join(', then ')}`;
+};
+
 /**
  * Sends a fire engine along the first intersections of `corridor` whose nodes are running. Without
  * a corridor, it passes a single intersection.
@@ -82,7 +97,7 @@ export const computeCallS = ({ streets }: DistrictView, route: readonly Stop[]):
 export const planFireEngine = (
   district: DistrictView,
   corridor: Corridor | undefined,
-): GuidedAction | undefined => {
+): PreemptAction | undefined => {
   const toStop = (intersection: Intersection, group: string | undefined): Stop | undefined =>
     group !== undefined &&
     nodesOf(intersection).some((node) => district.nodes.get(node)?.standing === 'up')
