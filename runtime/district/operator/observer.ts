@@ -43,6 +43,7 @@ import { multicastAdvice } from '../../multicast-advice.ts';
 import type { NetworkOptions } from '../../network-options.ts';
 import { pluralise } from '../../pluralise.ts';
 import { newStoreId } from '../../store/level-store.ts';
+import { withCatchUp } from './catch-up-clock.ts';
 import {
   type ClientOptions,
   type Committed,
@@ -167,6 +168,7 @@ class JoinedObserver implements Observer {
         keys: keyring,
         onConnection: (host) => this.reports.arrivals.recordConnection(host),
       }),
+      clock: withCatchUp(realClock),
       seal: keyring,
       omitsHistory: !options.needsHistory,
       failed: (reason) => this.#fail(new OperatorError(reason)),
