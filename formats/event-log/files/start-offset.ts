@@ -23,33 +23,38 @@ const readText = async (file: FileHandle, position: number, length: number): Pro
   return buffer.toString('latin1', 0, bytesRead);
 };
 
-/** Extends a prefix up to the first event at or after `sinceMs`. */
-const extendPrefix = async (file: FileHandle, known: Prefix, sinceMs: number): Promise<Prefix> => {
+/** Extends a prefix up to the first event at or after `sinceMs`. Yields it after each chunk, and at its end. */
+async function* extendPrefix(
+  file: FileHandle,
+  known: Prefix,
+  sinceMs: number,
+): AsyncGenerator<Prefix> {
   let { offset, latestMs } = known;
   let position = offset;
   for (;;) {
     const lines = (await readText(file, position, CHUNK_BYTES)).split('\n').slice(0, -1);
-    if (lines.length === 0) return { offset, latestMs };
+    if (lines.length === 0) return;
     for (const line of lines) {
       const atMs = readLastEventTime(line);
-      if (atMs >= sinceMs) return { offset, latestMs };
+      if (atMs >= sinceMs) return yield { offset, latestMs };
       if (!Number.isNaN(atMs)) [offset, latestMs] = [position, Math.max(latestMs, atMs)];
       position += line.length + 1;
     }
+    yield { offset, latestMs };
   }
-};
+}
 
-/** Remembers its results, so that a reader that polls scans each part of a file only once. */
+/** Remembers a prefix for each chunk, so that a reader scans each part of a file only once. */
 export class StartOffsets {
-  readonly #prefixes = new Map<string, Prefix>();
+  readonly #prefixes = new Map<string, (Prefix | undefined)[]>();
 
   /** Returns the offset of the last record before the first event at or after `sinceMs`, or 0. */
   async find(file: FileHandle, sinceMs: number): Promise<number> {
-    const identity = await readText(file, 0, IDENTITY_BYTES);
-    const known = this.#prefixes.get(identity) ?? EMPTY;
-    const prefix = await extendPrefix(file, known.latestMs < sinceMs ? known : EMPTY, sinceMs);
     if (this.#prefixes.size >= REMEMBERED_FILES_MAX) this.#prefixes.clear();
-    this.#prefixes.set(identity, prefix);
+    const byChunk = this.#prefixes.getOrInsert(await readText(file, 0, IDENTITY_BYTES), []);
+    let prefix = byChunk.findLast((one) => one && one.latestMs < sinceMs) ?? EMPTY;
+    for await (prefix of extendPrefix(file, prefix, sinceMs))
+      byChunk[Math.floor(prefix.offset / CHUNK_BYTES)] = prefix;
     return prefix.offset;
   }
 }

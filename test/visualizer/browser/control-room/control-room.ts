@@ -112,10 +112,10 @@ export class ControlRoom {
   /** Returns a person's `greenwave watch`, which the tests share. */
   watchOf(person: Person, { operates = true } = {}): Promise<Watch> {
     const flags = operates ? ` --operate --by ${USER_NAMES[person]}` : '';
-    const words = `watch town.json --interface HERE --key-file ${person}.key${flags}`;
+    const words = `watch town.json --interface HERE --key-file ${person}.key --json${flags}`;
     return this.#watches.getOrInsertComputed(words, async () => {
       const watch = this.launch(OFFICE, words);
-      const findUrl = () => /Web UI: (\S+)/.exec(watch.stdout)?.[1];
+      const findUrl = () => /Web UI: (\S+)/.exec(watch.stderr)?.[1];
       return { watch, url: await watch.until('the address', findUrl, POLLING.timeout) };
     });
   }

@@ -5,6 +5,7 @@ import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { DAY_MS } from '../../../../protocol/cluster/time-base.ts';
 import type { Intersection } from '../../../../protocol/district/district.ts';
+import type { JournalLine } from '../../../../protocol/district/journal/journal.ts';
 import { readDistrict } from '../../../../runtime/district/files/district-file.ts';
 import { formatLocalTime } from '../../../../visualizer/model/event-log/local-period.ts';
 import { relaxedTiming } from '../../../e2e/crossroads.ts';
@@ -49,6 +50,17 @@ const typeTime = async (page: Page, atMs: number) => {
 const longestWaitOf = (page: Page) =>
   page.getByRole('region', { name: 'Longest waits' }).locator('tbody tr').first();
 const findYesterdayMs = () => (Math.floor(Date.now() / DAY_MS) - 1) * DAY_MS;
+
+/** Returns the longest time since `sinceMs` for which a journal has no heartbeat of n2. */
+const findLongestGapMs = (lines: readonly JournalLine[], sinceMs: number): number => {
+  const beats = lines.filter(
+    (line) => line.kind === 'heard' && line.type === 'detector.beat' && line.peer === 'n2',
+  );
+  const times = [...beats.map(({ t }) => t), Date.now()];
+  return Math.max(...times.map((t, k) => (t > sinceMs ? t - (times[k - 1] ?? sinceMs) : 0)));
+};
+const isSuspicion = (line: JournalLine) =>
+  line.kind === 'fact' && line.event.type === 'detector.suspected';
 
 export const testEvidenceTasks = (room: ControlRoom): void => {
   test('a restricted key finds a skipped phase of yesterday, and prints a page for each signal', async () => {
@@ -109,29 +121,29 @@ export const testEvidenceTasks = (room: ControlRoom): void => {
       const { page } = await room.open();
       await select(page, 'x2');
       await room.network.limit('n2', kbitPerS);
+      const receivers = [room.nodes.get(1), (await room.watchOf('ann')).watch];
       const measure = async (what: string, task: () => Promise<unknown>) => {
         const startMs = Date.now();
         await task();
         const elapsedMs = Date.now() - startMs;
-        const times = (room.nodes.get(1)?.lines ?? []).flatMap((line) =>
-          line.kind === 'heard' && line.type === 'detector.beat' && line.peer === 'n2'
-            ? line.t
-            : [],
-        );
-        const gaps = times.flatMap((t, k) => (t > startMs ? t - (times[k - 1] ?? t) : []));
-        console.log(`${link}, ${what}: ${elapsedMs} ms; heartbeat gap ${Math.max(...gaps)} ms`);
-        expect(gaps).not.toEqual([]);
-        expect(Math.max(...gaps)).toBeLessThan(relaxedTiming.acceptablePauseMs);
+        const gapsMs = receivers.map((one) => findLongestGapMs(one?.lines ?? [], startMs));
+        console.log(`${link}, ${what}: ${elapsedMs} ms; heartbeat gaps ${gapsMs.join(', ')} ms`);
+        for (const gapMs of gapsMs) expect(gapMs).toBeLessThan(relaxedTiming.acceptablePauseMs);
+        const facts = receivers.flatMap((one) => one?.lines ?? []).filter(({ t }) => t > startMs);
+        expect(facts.filter(isSuspicion)).toEqual([]);
       };
       await measure('nothing', () => page.waitForTimeout(20_000));
       for (const days of [1, 2, 3, 4, 5]) {
         const atMs = toMs - days * DAY_MS;
         await measure('an hour', async () => {
           await typeTime(page, atMs);
-          await page
-            .locator('.past-banner', { hasText: ` ${new Date(atMs).getUTCDate()} ` })
-            .waitFor();
-          await longestWaitOf(page).waitFor();
+          // A locator would poll only twice a second.
+          await page.waitForFunction(
+            (day) =>
+              document.querySelector('.past-banner')?.textContent.includes(day) &&
+              document.querySelector('[aria-label="Longest waits"] tbody tr'),
+            ` ${new Date(atMs).getUTCDate()} `,
+          );
         });
       }
       await openView(page, 'Measures');
