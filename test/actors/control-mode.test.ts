@@ -12,6 +12,7 @@ import {
   createEmptyView,
   describeControl,
   extractStreets,
+  findServedStage,
 } from '../../visualizer/model/district-view.ts';
 import { TestDistrict } from './test-district.ts';
 
@@ -54,6 +55,7 @@ test('the journal, the status and the web UI give the reason for a flash, and aw
   const describe = () => [...view.nodes.values()].map(describeControl);
   for (const line of lines) applyLine(view, line);
   expect(describe()).toEqual([{ mode: 'flash', reason: 'operator override' }]);
+  expect([...view.nodes.values()].map(findServedStage)).toEqual([undefined]);
   applyLine(view, {
     t: view.t,
     node: 'n1',

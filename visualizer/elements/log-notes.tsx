@@ -35,7 +35,7 @@ const listProblems = (logs: SignalLogs, id: string, range: TimeRange): string[] 
         ({ kind, fromMs, toMs }) =>
           `from ${formatClock(fromMs)} to ${formatClock(toMs)}, ${OUTAGES[kind].text}`,
       ),
-    outages.length > OUTAGES_MAX && `there are ${outages.length - OUTAGES_MAX} earlier gaps`,
+    outages.length > OUTAGES_MAX && `there are ${outages.length} gaps in all`,
   ].flatMap((text) => text || []);
 };
 

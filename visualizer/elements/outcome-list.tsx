@@ -6,6 +6,7 @@ import { hasEnded, type Outcome } from '../model/operations.ts';
 import { formatTimestamp } from '../view-model/format.ts';
 import type { PaneProps } from '../view-model/view-model.ts';
 import { Icon } from './icon.tsx';
+import { useFocusFallback } from './use-focus-fallback.ts';
 import './operation.css';
 
 const LABELS: Readonly<Record<Outcome['status'], string>> = {
@@ -36,17 +37,22 @@ export const OutcomeList = ({ model: { operator } }: PaneProps) => (
           ))}
         </div>
         {hasEnded(outcome) && (
-          <button
-            type="button"
-            class="plain"
-            aria-label="Dismiss"
-            aria-describedby={`outcome-${outcome.id}`}
-            onClick={() => operator.dismiss(outcome.id)}
-          >
-            <Icon name="close" />
-          </button>
+          <DismissButton id={outcome.id} onClick={() => operator.dismiss(outcome.id)} />
         )}
       </div>
     ))}
   </div>
+);
+
+const DismissButton = ({ id, onClick }: { readonly id: string; readonly onClick: () => void }) => (
+  <button
+    ref={useFocusFallback<HTMLButtonElement>()}
+    type="button"
+    class="plain"
+    aria-label="Dismiss"
+    aria-describedby={`outcome-${id}`}
+    onClick={onClick}
+  >
+    <Icon name="close" />
+  </button>
 );

@@ -467,6 +467,17 @@ export const listLeaders = (district: Pick<DistrictView, 'nodes'>): NodeView[] =
 export const listLeaderVoters = (district: DistrictView): readonly string[] =>
   leaderOf(district)?.voters ?? district.voters.map(({ node }) => node);
 
+const MODES_WITHOUT_STAGE: readonly (string | undefined)[] = [
+  'inactive',
+  'unknown',
+  'flash',
+  'dark',
+];
+
+/** Returns the stage that a node serves. Its last stage is out of date once it no longer times greens. */
+export const findServedStage = (node: NodeView): string | undefined =>
+  MODES_WITHOUT_STAGE.includes(describeControl(node)?.mode) ? undefined : node.stage;
+
 /** Returns a node's control mode and the reason for it, in words. */
 export const describeControl = ({ control, mode }: NodeView): ModeReport | undefined => {
   if (control) return describeMode(control);

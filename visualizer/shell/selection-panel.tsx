@@ -6,6 +6,7 @@ import type { Action } from '../model/actions.ts';
 import {
   type DistrictView,
   describeControl,
+  findServedStage,
   formatIntersection,
   type NodeView,
   topLevelStateOf,
@@ -77,7 +78,7 @@ const NodePanel = ({ model, node, district }: NodePanelProps) => {
     ['Term', isRunning ? node.term : undefined],
     ['Commit', isRunning ? node.commit : undefined],
     ['Plan', node.plan && planNameOf({ id: node.plan })],
-    ['Stage', node.stage],
+    ['Stage', findServedStage(node)],
     ['Mode', control?.mode],
     ['Reason', control?.reason],
     [

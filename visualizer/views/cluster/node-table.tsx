@@ -6,6 +6,7 @@ import { indexClusterViews, listClusters } from '../../model/clusters.ts';
 import {
   type DistrictView,
   describeControl,
+  findServedStage,
   isRunning,
   leaderOf,
   listLeaders,
@@ -182,7 +183,7 @@ const Row = ({ model, node, district, runningCount, isLeader, isVoter, leaderPhi
       </td>
       <td class="suspicion">{formatSuspicion(node, district, leaderPhi)}</td>
       <td class="stage">
-        {isUp && node.stage}{' '}
+        {isUp && findServedStage(node)}{' '}
         <span class="faint">
           {control?.mode}
           {control?.reason && <span class="mode-reason">: {control.reason}</span>}

@@ -12,6 +12,7 @@ import { useSignalLogs } from '../../elements/use-signal-logs.ts';
 import {
   type DistrictView,
   describeControl,
+  findServedStage,
   formatIntersection,
 } from '../../model/district-view.ts';
 import { describeStoppedLamps, resolveLamps } from '../../model/inferred-lamps.ts';
@@ -116,7 +117,8 @@ interface SummaryProps {
 
 const ControlSummary = ({ district, intersection }: SummaryProps) => {
   const node = district.nodes.get(nodesOf(intersection)[0] ?? '');
-  const { stage, plan } = node ?? {};
+  const { plan } = node ?? {};
+  const stage = node && findServedStage(node);
   const control = node && describeControl(node);
   const reason = node?.standing === 'down' ? 'the node is down' : control?.reason;
   const { lamps } = resolveLamps(district, intersection);
