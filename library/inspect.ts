@@ -20,7 +20,7 @@ const Socket = process.versions['bun'] ? BunWebSocket : SendingWebSocket;
 /**
  * Sends actors to `greenwave inspect --accept-actors`. The inspector may start later, or restart.
  * All calls with the same `url` share one connection, which needs no closing: it keeps a program
- * alive for at most 2 s, also if that fails before it has connected. A server gets nothing until it
+ * alive for at most 3 s, also if that fails before it has connected. A server gets nothing until it
  * has identified itself as the inspector, and on this host as the inspector of the same user.
  *
  * @param options - The address of the inspector, if it is not `ws://127.0.0.1:8080`, and the
@@ -58,14 +58,9 @@ export const createInspector = (options: InspectorOptions = {}): Inspect => {
       return new Socket(url, { ...listeners, ...handshake });
     },
     sendAtExit: (address, finish) => {
-      // A program that runs out of work has already waited for its first connection.
-      let hasWaited = false;
-      process.once('beforeExit', () => {
-        hasWaited = true;
-      });
       process.once('exit', () => {
         const texts = finish();
-        if (texts.length === 0 || hasWaited) return;
+        if (texts.length === 0) return;
         const { url, ...handshake } = prepareHandshake(address);
         // An error here, such as a missing permission for workers, would replace the exit code.
         ignoreErrors(() => sendBlocking(url, texts, handshake));
