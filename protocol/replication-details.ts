@@ -1,5 +1,4 @@
 /** What a replicated actor, its children and a member's own machines tell an inspector. */
-import type { InspectionEvent, Observer } from 'xstate';
 
 export interface ReplicationDetails {
   /** The id of this member. Only the replicated actor itself has it. */
@@ -15,19 +14,7 @@ export interface DescribedLogic {
   isCommitted(event: object): boolean;
 }
 
-type Inspect = (event: InspectionEvent) => void;
-
-const INTERNAL = 'greenwave$internal';
-
-/**
- * Returns the options that inspect a member's own machines. They mark their inspection events, because
- * they hold the application's data as JSON text, in which `redact` cannot find a field.
- */
-export const inspectInternal = (
-  inspect: Observer<InspectionEvent> | Inspect | undefined,
-): { readonly inspect?: Inspect } => {
-  const next = typeof inspect === 'function' ? inspect : inspect?.next?.bind(inspect);
-  return next ? { inspect: (event) => next(Object.assign({ [INTERNAL]: true }, event)) } : {};
-};
-
-export const isInternal = (event: object): boolean => INTERNAL in event;
+/** The inspection events of a member's own machines have this field. */
+export interface InternalMark {
+  readonly greenwave$internal?: true;
+}

@@ -11,7 +11,6 @@ import { ConfigError } from '../../protocol/assert.ts';
 import type { ClusterAlarmKind } from '../../protocol/cluster/alarm-rules.ts';
 import { clusterAlarms } from '../../protocol/cluster/alarm-rules.ts';
 import type { Fact } from '../../protocol/cluster/event.ts';
-import { inspectInternal } from '../../protocol/replication-details.ts';
 import { Type } from '../../protocol/schema.ts';
 import { type SchemaCheck, schemaCheck } from '../../protocol/schema-check.ts';
 import { findSchemaProblems } from '../../protocol/schema-problems.ts';
@@ -26,6 +25,7 @@ import {
   startNode,
 } from '../host/node-host.ts';
 import type { KeyOptions } from '../keys/keyring.ts';
+import { inspectInternal } from './internal-inspection.ts';
 import { createMemberEvents } from './member-events.ts';
 
 export interface ApplicationOptions

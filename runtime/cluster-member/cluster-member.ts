@@ -4,7 +4,7 @@ import { type AnyEventObject, type CallbackActorLogic, createActor, fromCallback
 import { realClock } from '../../actors/bus/clock.ts';
 import { placeMember } from '../../actors/node/member-host.ts';
 import type { ClusterRequest } from '../../protocol/cluster/application-events.ts';
-import { inspectInternal } from '../../protocol/replication-details.ts';
+import { inspectInternal } from './internal-inspection.ts';
 import { type JoinClusterOptions, startMember } from './join-cluster.ts';
 import { MemberExchange } from './member-exchange.ts';
 import { memberRoleMachine } from './member-role.ts';

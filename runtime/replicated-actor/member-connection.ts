@@ -17,8 +17,8 @@ import {
   type VersionReport,
 } from '../../protocol/cluster/replicated-actor.ts';
 import type { VoterStatus } from '../../protocol/quorum-status.ts';
-import { inspectInternal } from '../../protocol/replication-details.ts';
 import type { ClusterMemberInput } from '../cluster-member/cluster-member.ts';
+import { inspectInternal } from '../cluster-member/internal-inspection.ts';
 import { startMember } from '../cluster-member/join-cluster.ts';
 import { memberRoleMachine } from '../cluster-member/member-role.ts';
 import { runMember } from '../cluster-member/member-run.ts';

@@ -18,7 +18,8 @@ import { primaryMachine } from '../../machines/cluster/replicated-actor/primary.
 import { senderMachine } from '../../machines/cluster/replicated-actor/sender.ts';
 import type { ActorState, Batch, Fault } from '../../protocol/cluster/replicated-actor.ts';
 import { messageOf } from '../../protocol/error-message.ts';
-import { inspectInternal, type ReplicationDetails } from '../../protocol/replication-details.ts';
+import type { ReplicationDetails } from '../../protocol/replication-details.ts';
+import { inspectInternal } from '../cluster-member/internal-inspection.ts';
 import type { ActorKeys } from './actor-keys.ts';
 import { type CommittedActor, CommittedActors, isEcho } from './committed-actors.ts';
 import type { FencingToken } from './fencing-token.ts';

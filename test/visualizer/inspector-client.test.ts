@@ -4,7 +4,7 @@ import * as newest from 'xstate';
 import * as oldest from 'xstate-oldest';
 import { commit } from '../../library/cluster.ts';
 import { createInspector } from '../../library/inspect.ts';
-import { inspectInternal } from '../../protocol/replication-details.ts';
+import { inspectInternal } from '../../runtime/cluster-member/internal-inspection.ts';
 import { createRandom } from '../../tools/fuzz/byte-mutator.ts';
 import { prefixActorIds } from '../../visualizer/inspector/application-messages.ts';
 import { computeActors } from '../../visualizer/model/actor-log.ts';

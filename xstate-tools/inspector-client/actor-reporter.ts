@@ -17,7 +17,7 @@ import type {
   AnyStateMachine,
   InspectionEvent,
 } from 'xstate';
-import { type DescribedLogic, isInternal } from '../../protocol/replication-details.ts';
+import type { DescribedLogic, InternalMark } from '../../protocol/replication-details.ts';
 import { ChildWindow } from './child-window.ts';
 import { readDefinition } from './definition.ts';
 import { listFailedTransitions, readRaisedEvent } from './failed-transitions.ts';
@@ -153,9 +153,9 @@ export class ActorReporter {
     return true;
   }
 
-  #handle(inspection: InspectionEvent): void {
+  #handle(inspection: InspectionEvent & InternalMark): void {
     const tracked = this.#track(inspection.actorRef);
-    tracked.isInternal ||= isInternal(inspection);
+    tracked.isInternal ||= inspection.greenwave$internal === true;
     switch (inspection.type) {
       case '@xstate.event':
         this.#reportEvent(tracked, inspection.event, inspection.sourceRef);
