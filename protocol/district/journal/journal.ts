@@ -215,7 +215,8 @@ export const journalTable = {
   }),
   /**
    * The control mode or its reason has changed. `reason` says why the intersection is not under
-   * adaptive control, whatever `mode` says. It is absent while adaptive control runs.
+   * adaptive control, whatever `mode` says. It is absent while adaptive control runs. Until the lamps
+   * show an order, the mode is `changing to flash` or `changing to dark`.
    */
   mode: Type.Object({ ...common, kind: Type.Literal('mode'), ...modeReportSchema.properties }),
   /** The node has started with this start-up status, or has changed to it. */
