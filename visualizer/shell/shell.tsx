@@ -58,8 +58,8 @@ export const Shell = ({ model, onNavigate, opener, onOpenPast }: Props) => {
 };
 
 /**
- * A full-width banner that appears when the connection or the last node is lost, because the views are then out of
- * date. Otherwise its place is free for a violated invariant.
+ * A full-width banner that appears when the connection or the last node is lost, because the views
+ * are then out of date. Otherwise its place is free for a violated invariant.
  */
 const ErrorBanner = ({ model }: { model: ViewModel }) => {
   const connection = model.connection.value;

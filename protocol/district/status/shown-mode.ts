@@ -2,8 +2,7 @@
  * A node enters the mode flash or dark as soon as it has the order, while the greens still have to
  * end. Readers take these two modes for the display, so they are reported only while the lamps agree.
  */
-import { isFlashing, type Lamps } from '../../cabinet/lamp.ts';
-import { isCycling } from '../journal/activity-lines.ts';
+import { isFlashing, isOutOfService, type Lamps } from '../../cabinet/lamp.ts';
 import type { ModeReason, ModeReport } from './control-mode.ts';
 
 export const stopsCycle = (mode: string | undefined): boolean =>
@@ -14,8 +13,8 @@ export const qualifyMode = (control: ModeReport, lamps: Lamps | undefined): Mode
   const { mode } = control;
   if (!stopsCycle(mode)) return control;
   const changing = { ...control, mode: `changing to ${mode}` };
-  if (!lamps || isCycling(lamps)) return changing;
-  const shown = Object.values(lamps);
+  const shown = lamps && Object.values(lamps);
+  if (!shown?.every(isOutOfService)) return changing;
   if (shown.length === 0) return { ...changing, reason: 'lampDriverLost' satisfies ModeReason };
   return shown.some(isFlashing) === (mode === 'flash') ? control : changing;
 };
