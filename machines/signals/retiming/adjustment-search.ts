@@ -16,7 +16,7 @@ import type { SignalTiming } from '../signal-control/plans/existing-timing.ts';
 import { type DistrictSignal, describeDistrict } from '../timing-search/district-input.ts';
 import type { CycleRange } from '../timing-search/model/search-input.ts';
 import { GAIN_MIN_PERCENT } from '../timing-search/search/proposal.ts';
-import { predictTimings, searchTimings } from '../timing-search/timing-search.ts';
+import { isNearCapacity, predictTimings, searchTimings } from '../timing-search/timing-search.ts';
 import { measureTraffic } from './adjustment-trial.ts';
 import { indexNeighbours, isAdaptive, listSignals, type SurveyedSignal } from './retiming-scope.ts';
 
@@ -59,29 +59,18 @@ const findCycles = (signals: readonly DistrictSignal[]): CycleRange => {
   };
 };
 
+/**
+ * Sensors count departures, so they understate the demand near capacity, where a shorter cycle costs
+ * most. Adaptive signals then keep their cycle.
+ */
 const search = (signals: readonly DistrictSignal[], links: RetimingJob['links']) => {
   const input = describeDistrict(signals, links);
   const cycles = findCycles(signals.filter(({ mayChange }) => mayChange !== 'nothing'));
-  return { input, ...searchTimings({ ...input, cycles }) };
-};
-
-/**
- * A shorter cycle has more ambers for certain, whereas the offsets that make up for them are only
- * predicted. Adaptive signals therefore keep their cycle unless both risks stay clearly below the limits.
- */
-const searchCautiously = (signals: readonly DistrictSignal[], links: RetimingJob['links']) => {
-  const result = search(signals, links);
-  const { retimed, before, after } = result;
-  const changesCycle = signals.some(
-    ({ mayChange, timing: { id, cycleS } }) =>
-      mayChange === 'cycle' && (retimed.get(id)?.cycleS ?? cycleS) !== cycleS,
+  const keepsCycle = input.signals.some(isNearCapacity);
+  const limited = input.signals.map((one) =>
+    keepsCycle && one.mayChange === 'cycle' ? { ...one, mayChange: 'offset' as const } : one,
   );
-  if (!changesCycle || RISKS.every((risk) => RISK_NOISE_FACTOR * after[risk] <= before[risk]))
-    return result;
-  return search(
-    signals.map((one) => (one.mayChange === 'cycle' ? { ...one, mayChange: 'offset' } : one)),
-    links,
-  );
+  return { input, ...searchTimings({ signals: limited, cycles }) };
 };
 
 const toAdjusted = (found: SignalTiming, planned: SignalTiming | undefined): AdjustedTiming => {
@@ -99,7 +88,7 @@ const adjustRegion = (
   const isFixed = signals.every(({ mayChange }) => mayChange === 'nothing');
   if (isFixed || ids.some((id) => job.skipped.includes(id))) return [];
   const planned = new Map(signals.map(({ timing }) => [timing.id, timing]));
-  const { input, retimed, before, after } = searchCautiously(signals, job.links);
+  const { input, retimed, before, after } = search(signals, job.links);
   const adjusted = job.adjusted.flatMap((one) => {
     const timing = planned.get(one.id);
     return timing ? { ...timing, ...one } : [];

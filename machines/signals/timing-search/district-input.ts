@@ -43,7 +43,8 @@ export interface DistrictInput {
 }
 
 /** The assumed flow of a movement relative to a turn of the same signal group, by SUMO's direction. */
-const MOVEMENT_WEIGHTS: Readonly<Record<string, number>> = { s: 3, t: 0.1 };
+const THROUGH_WEIGHT = 3;
+const MOVEMENT_WEIGHTS: Readonly<Record<string, number>> = { s: THROUGH_WEIGHT, t: 0.1 };
 /** A split exceeds its minimum by this much, so that the controller can correct its offset. */
 const SLACK_S = 1;
 
@@ -54,6 +55,16 @@ const isLeft = ({ direction = '' }: Movement) => /^[lLt]$/.test(direction);
 
 const weigh = (movements: readonly Movement[]): number =>
   sumOf(movements.map(({ direction = 's' }) => MOVEMENT_WEIGHTS[direction] ?? 1));
+
+/** A turn bay beside through lanes carries only its turns, and so adds less than a lane of capacity. */
+const countLanes = (movements: readonly Movement[]) => {
+  const all = [...Map.groupBy(movements, ({ from }) => from).values()];
+  const through = all.filter((own) => own.some(isStraight));
+  if (through.length === 0)
+    return { lanes: all.length || 1, effectiveLanes: all.length || 1, usedShare: 1 };
+  const effectiveLanes = through.length + (all.length - through.length) / THROUGH_WEIGHT;
+  return { lanes: through.length, effectiveLanes, usedShare: effectiveLanes / all.length };
+};
 
 /** Lanes with their signal groups. */
 interface Lanes {
@@ -81,8 +92,8 @@ const describeLanes = (signal: DistrictSignal, { stages, findPhases }: PhaseLayo
         }),
       );
     const movements = groups.flatMap((group) => group.movements ?? []);
-    const lanes = new Set(movements.map(({ from }) => from)).size || 1;
     const isThrough = movements.length === 0 || movements.some(isStraight);
+    const { lanes, effectiveLanes, usedShare } = countLanes(movements);
     const own = turns.filter(({ turn }) => ids.includes(turn));
     const opposing = capacities.flatMap(({ groups: others }) =>
       own.some(({ oncoming }) => others.includes(oncoming)) ? others.slice(0, 1) : [],
@@ -97,9 +108,12 @@ const describeLanes = (signal: DistrictSignal, { stages, findPhases }: PhaseLayo
       id,
       turn: isThrough ? 'through' : yields || movements.some(isLeft) ? 'left' : 'right',
       flowVph,
-      saturationVph: Math.min(saturationFlowVph, isMeasured ? flowVph / used : Infinity),
+      saturationVph: Math.min(
+        usedShare * saturationFlowVph,
+        isMeasured ? flowVph / used : Infinity,
+      ),
       lanes,
-      effectiveLanes: lanes,
+      effectiveLanes,
       ...findPhases(id),
       fastVph: flowVph * shareOf((one, group) => isStraight(one) && fast.has(group.id)),
       leftTurn: yields

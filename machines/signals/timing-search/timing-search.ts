@@ -4,6 +4,7 @@
  */
 
 import { assert } from '../../../protocol/assert.ts';
+import { serveTiming } from './model/capacity-profiles.ts';
 import {
   connectSignals,
   createSignal,
@@ -25,6 +26,7 @@ import type {
   SignalInput,
   Timing,
 } from './model/search-input.ts';
+import { DEGREE_TARGET } from './search/objective.ts';
 import { listGoals } from './search/progression.ts';
 import { proposeTimings, type SignalStudy } from './search/proposal.ts';
 import { readRings } from './search/rings.ts';
@@ -71,6 +73,12 @@ export const predictTimings = (
   connectSignals(signals);
   return predictTotals(followTimings(signals, timings));
 };
+
+/** True if the configured timing leaves a lane group less spare capacity than the search aims at. */
+export const isNearCapacity = (signal: SignalInput): boolean =>
+  serveTiming(createSignal(signal), signal.timing)
+    .services.values()
+    .some(({ degree }) => degree > DEGREE_TARGET);
 
 const prepareStudy = (
   input: SignalInput,

@@ -47,7 +47,7 @@ export const withOffset = (
 
 /** The part of the lost time that falls at the start of a green. */
 const START_UP_LOSS_S = 2;
-export const LEFT_TURN_GAPS = { criticalS: 4.5, followUpS: 2.5 };
+const LEFT_TURN_GAPS = { criticalS: 4.5, followUpS: 2.5 };
 /** Fitted to SUMO, like `STOP_LOSS_S`. With the manual's 6.2 s and 3.3 s, a turn on red saves twice as much. */
 const TURN_ON_RED_GAPS = { criticalS: 8, followUpS: 6 };
 const NO_FLOWS = new Float64Array();

@@ -105,7 +105,8 @@ const setFeeder = (approach: Approach, signals: ReadonlyMap<string, Signal>): vo
 
 /**
  * A signal without counts still stops its neighbours' platoons. They are assumed to go straight on,
- * so that the search keeps them in step with it. These flows count only towards the risks.
+ * so that the search keeps them in step with it. These flows count towards every decision and the risks,
+ * but not towards the reported delay and stops.
  */
 const assumeThroughTraffic = (approach: Approach): void => {
   const { signal, feeder, groups } = approach;

@@ -4,28 +4,44 @@
  * A driver is in the dilemma zone if the amber begins a few seconds before the arrival. A permitted
  * left turn is caught if it has found no gap when its green ends, and an oncoming vehicle arrives
  * during the amber. Its queue is stepped as that of a turn on red is (`turns-on-red.ts`), against the
- * oncoming platoons. Neither prediction has a fitted constant.
+ * oncoming platoons. As in a study, a change counts once, even if it catches a turn from each side.
  */
 
-import { remainderOf, sumOf } from '../../../../protocol/arithmetic.ts';
+import { mod, remainderOf, sumOf } from '../../../../protocol/arithmetic.ts';
 import { DILEMMA_ZONE } from '../../../../protocol/district/signal-rules.ts';
 import { createRecentCache, memoise } from '../../../../protocol/memoise.ts';
 import { createProfile, repeatProfile } from '../../coordination/flow-profile.ts';
-import { LEFT_TURN_GAPS } from './capacity-profiles.ts';
-import { type Approach, findLanes, type Lanes, phaseNumbersOf } from './network.ts';
+import { type Approach, findLanes, type Lanes, phaseNumbersOf, type Signal } from './network.ts';
 import { changeOf, isContinued, selectPhases } from './phases.ts';
 import { addProfile, computeArrivals, measureLongest, type Traffic, timingOf } from './platoons.ts';
 import type { LaneGroup, Risks, Timing } from './search-input.ts';
 
-/** Returns the risks of the lane groups of some approaches. */
-export const countRisks = (approaches: readonly Approach[], traffic: Traffic): Risks => {
+/** A platoon may come this much earlier or later, mainly because actuation moves the start of its green. */
+const PLATOON_ERROR_S = 8;
+/** The gaps that a left turn from a main street accepts (Highway Capacity Manual, two-way stop control). */
+const TURN_GAPS = {
+  narrow: { criticalS: 4.1, followUpS: 2.2 },
+  wide: { criticalS: 5.3, followUpS: 3.1, fromLanes: 3 },
+};
+
+export const countRisks = (signals: readonly Signal[], traffic: Traffic): Risks => {
   let [dilemmaDrivers, caughtTurns] = [0, 0];
-  for (const approach of approaches) {
-    if (approach.signal.hasImpossibleCounts) continue;
-    for (const group of approach.groups) {
-      if (group.fastVph > 0) dilemmaDrivers += countDilemmaDrivers({ approach, group }, traffic);
-      if (group.leftTurn) caughtTurns += countCaughtTurns({ approach, group }, traffic);
+  for (const signal of signals) {
+    if (signal.hasImpossibleCounts) continue;
+    const { cycleS, phases } = timingOf(signal, traffic).running;
+    const cyclesPerHour = 3600 / cycleS;
+    /** For each barrier, the probability that its end catches no turn. */
+    const clearShares = new Map<number | undefined, number>();
+    for (const approach of signal.approaches) {
+      for (const group of approach.groups) {
+        if (group.fastVph > 0) dilemmaDrivers += countDilemmaDrivers({ approach, group }, traffic);
+        if (!group.leftTurn) continue;
+        const share = Math.min(1, countCaughtTurns({ approach, group }, traffic) / cyclesPerHour);
+        const barrier = phases.find(({ number }) => group.permittedBy.includes(number))?.barrier;
+        clearShares.set(barrier, (clearShares.get(barrier) ?? 1) * (1 - share));
+      }
     }
+    for (const share of clearShares.values()) caughtTurns += cyclesPerHour * (1 - share);
   }
   return { dilemmaDrivers, caughtTurns };
 };
@@ -52,16 +68,22 @@ const listAmbers = (
     );
 };
 
-/** Returns the arrivals between two times, in seconds of the mean flow. */
+/**
+ * Returns the arrivals between two times, in seconds of the mean flow. They are averaged over the error
+ * of a platoon's time, or the search would put an amber into the short gap before a platoon.
+ */
 const sumArrivalsS = (
   arrivals: Float64Array | undefined,
   fromS: number,
   untilS: number,
 ): number => {
+  if (!arrivals) return untilS - fromS;
+  const [firstS, lastS] = [fromS - PLATOON_ERROR_S, untilS + PLATOON_ERROR_S];
   let sumS = 0;
-  for (let k = Math.floor(fromS); k < untilS; k += 1)
-    sumS += (Math.min(untilS, k + 1) - Math.max(fromS, k)) * (arrivals?.[k % arrivals.length] ?? 1);
-  return sumS;
+  for (let k = Math.floor(firstS); k < lastS; k += 1)
+    sumS +=
+      (Math.min(lastS, k + 1) - Math.max(firstS, k)) * (arrivals[mod(k, arrivals.length)] ?? 0);
+  return (sumS * (untilS - fromS)) / (lastS - firstS);
 };
 
 /** A discharge keeps its identity until its arrivals or its greens change. */
@@ -96,7 +118,10 @@ const countCaughtTurns = (lanes: Lanes, traffic: Traffic): number => {
     for (const [k, profile] of departures.entries())
       if (profile)
         addProfile(oncoming, repeatProfile(profile, length), (foes[k]?.group.flowVph ?? 0) / 3600);
-    const turn = { green, arrivals, oncoming, turnsPerS: (leftTurn.share * group.flowVph) / 3600 };
+    const isWide = sumOf(foes.map((foe) => foe.group.lanes)) >= TURN_GAPS.wide.fromLanes;
+    const gaps = isWide ? TURN_GAPS.wide : TURN_GAPS.narrow;
+    const turnsPerS = (leftTurn.share * group.flowVph) / 3600;
+    const turn = { green, arrivals, oncoming, turnsPerS, ...gaps };
     const permitted = phaseNumbersOf(group).filter((one) => !leftTurn.protectedBy.includes(one));
     const shares = listAmbers(group, permitted, running, length).map(({ fromS, untilS }) => {
       const inAmber = foes.map(
@@ -120,6 +145,8 @@ const findOncoming = memoise(({ signal, groups }: Approach) => {
 
 interface Turn {
   readonly turnsPerS: number;
+  readonly criticalS: number;
+  readonly followUpS: number;
   readonly arrivals: Float64Array | undefined;
   readonly green: Float64Array;
   /** The oncoming vehicles that pass in each second. */
@@ -131,11 +158,10 @@ interface Turn {
  * cycle has cleared the junction. The capacity of the gaps is Siegloch's.
  */
 const computeWaitingShare = (
-  { turnsPerS, arrivals, green, oncoming }: Turn,
+  { turnsPerS, criticalS, followUpS, arrivals, green, oncoming }: Turn,
   fromS: number,
   untilS: number,
 ): number => {
-  const { criticalS, followUpS } = LEFT_TURN_GAPS;
   const startS = oncoming.length - green.length;
   let queue = 0;
   for (let k = Math.round(startS + untilS); k <= Math.round(oncoming.length + fromS); k += 1) {

@@ -14,7 +14,6 @@ import {
   type Traffic,
   timingOf,
 } from '../model/platoons.ts';
-import { countRisks } from '../model/risks.ts';
 import type { LaneGroup, Risks } from '../model/search-input.ts';
 import { computeApproachCost, missesTarget } from './objective.ts';
 import {
@@ -24,7 +23,13 @@ import {
   type ProgressionGoal,
 } from './progression.ts';
 import type { SignalRequirements } from './requirements.ts';
-import { addRisks, computeRiskCost, listRisenRisks } from './risk-limits.ts';
+import {
+  addRisks,
+  computeRiskCost,
+  countAddedRisks,
+  listRisenRisks,
+  type RiskLimits,
+} from './risk-limits.ts';
 import { computeFailureCost } from './service-level.ts';
 import { findBranch, type SignalTree } from './signal-tree.ts';
 import type { SplitSearch } from './split-search.ts';
@@ -40,8 +45,7 @@ export interface SignalSystem {
   readonly streets: readonly (readonly Route[])[];
   /** Empty if only delay counts. */
   readonly goals: readonly ProgressionGoal[];
-  /** The risks under the existing timings. */
-  readonly riskLimits: Risks;
+  readonly riskLimits: RiskLimits;
   /** The lane groups that should stay better than level of service F. */
   readonly guarded: ReadonlySet<LaneGroup>;
   /** The traffic of the whole study, because a street may lead out of the system. */
@@ -55,7 +59,7 @@ export interface Settled {
   readonly cost: number;
   /** The cost of missing the targets for risk and progression, at a strictness of 1. */
   readonly ruleCost: number;
-  /** The control delay that the report states. */
+  /** The control delay, also at signals without counts. */
   readonly delay: number;
   /** The number of goals that break the rule on progression. */
   readonly broken: number;
@@ -93,7 +97,7 @@ export class HillClimb {
   readonly #system: SignalSystem;
   readonly #strictness: number;
   #traffic: Traffic;
-  /** The risks of the whole system. A step updates the part that is near it. */
+  /** The added risks of the whole system. A step updates the part that is near it. */
   #risks: Risks | undefined;
 
   /**
@@ -111,12 +115,12 @@ export class HillClimb {
 
   /** Follows all platoons anew, and returns the timings with their total cost. */
   settle(): Settled {
-    const { existing, goals, guarded, riskLimits, surroundings } = this.#system;
+    const { existing, goals, guarded, surroundings } = this.#system;
     const timings = new Map([...existing.keys()].map((one) => [one, this.#timingOf(one)]));
     this.#traffic = computeTraffic(timings, surroundings);
     const approaches = [...timings.keys()].flatMap((signal) => signal.approaches);
     const favouredCost = computeFavouredCost(goals, this.#traffic);
-    const risks = countRisks(approaches, this.#traffic);
+    const risks = this.#countAdded(timings.keys());
     this.#risks = risks;
     return {
       timings,
@@ -124,10 +128,10 @@ export class HillClimb {
         this.#computeCost(approaches) +
         favouredCost +
         computeFailureCost(guarded, approaches, this.#traffic),
-      ruleCost: computeRuleCost(goals, this.#traffic) + computeRiskCost(riskLimits, risks),
+      ruleCost: computeRuleCost(goals, this.#traffic) + computeRiskCost(risks),
       delay: this.#computeDelay(approaches),
       broken: countBrokenGoals(goals, this.#traffic),
-      risen: listRisenRisks(riskLimits, risks).length,
+      risen: listRisenRisks(risks).length,
     };
   }
 
@@ -298,19 +302,19 @@ export class HillClimb {
     const reached = withDownstream(affected).filter(({ signal }) =>
       this.#system.existing.has(signal),
     );
-    const exposed = [...new Set(reached.flatMap(({ signal }) => signal.approaches))];
+    const exposed = new Set(reached.map(({ signal }) => signal));
     const discharge = (approaches: readonly Approach[]) => {
       for (const approach of approaches)
         discharges.set(approach, dischargeApproach(approach, this.#traffic));
     };
     let risks = this.#countRisks();
-    const elsewhere = addRisks(risks, countRisks(exposed, this.#traffic), -1);
+    const elsewhere = addRisks(risks, this.#countAdded(exposed), -1);
     const update = (limit = Number.POSITIVE_INFINITY) => {
       discharge(affected);
       const cost = measure(affected);
       if (cost >= limit && isRuleOnly) return cost;
       discharge(reached.slice(affected.length));
-      risks = addRisks(elsewhere, countRisks(exposed, this.#traffic));
+      risks = addRisks(elsewhere, this.#countAdded(exposed));
       return cost + this.#computeGoalCost(goals, affected, risks);
     };
     let lowest = update();
@@ -339,11 +343,12 @@ export class HillClimb {
 
   #countRisks(): Risks {
     const { existing } = this.#system;
-    this.#risks ??= countRisks(
-      [...existing.keys()].flatMap((one) => one.approaches),
-      this.#traffic,
-    );
+    this.#risks ??= this.#countAdded(existing.keys());
     return this.#risks;
+  }
+
+  #countAdded(signals: Iterable<Signal>): Risks {
+    return countAddedRisks(signals, this.#traffic, this.#system.riskLimits);
   }
 
   #findGoals(approaches: readonly Approach[]): ProgressionGoal[] {
@@ -358,12 +363,11 @@ export class HillClimb {
     approaches: readonly Approach[],
     risks: Risks,
   ): number {
-    const { guarded, riskLimits } = this.#system;
+    const { guarded } = this.#system;
     return (
       computeFavouredCost(goals, this.#traffic) +
       computeFailureCost(guarded, approaches, this.#traffic) +
-      this.#strictness *
-        (computeRuleCost(goals, this.#traffic) + computeRiskCost(riskLimits, risks))
+      this.#strictness * (computeRuleCost(goals, this.#traffic) + computeRiskCost(risks))
     );
   }
 
@@ -382,7 +386,7 @@ export class HillClimb {
 
   #computeDelay(approaches: readonly Approach[]): number {
     let delay = 0;
-    for (const approach of approaches.filter(({ signal }) => signal.hasCounts)) {
+    for (const approach of approaches) {
       for (const { flowVph, delayS } of assessApproach(approach, this.#traffic))
         delay += flowVph * delayS;
     }

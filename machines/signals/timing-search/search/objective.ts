@@ -14,7 +14,7 @@ import { computeIncrementalDelayS } from '../model/queue-discharge.ts';
 /** The time that a vehicle loses by braking and accelerating. */
 const STOP_S = 8;
 /** Counts vary from day to day, so a lane group should stay below this v/c. */
-const DEGREE_TARGET = 0.9;
+export const DEGREE_TARGET = 0.9;
 /** The cost of each 0.01 by which a v/c exceeds the target, and the limit. */
 const ABOVE_TARGET_COST = 2_000;
 const OVERLOAD_COST = 200_000;

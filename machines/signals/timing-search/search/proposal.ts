@@ -10,12 +10,10 @@
 import { sumOf } from '../../../../protocol/arithmetic.ts';
 import { type ServedTiming, serveTiming } from '../model/capacity-profiles.ts';
 import { listOverflowing } from '../model/link-storage.ts';
-import { type Approach, hasUsableCounts, runsFree, type Signal } from '../model/network.ts';
+import { type Approach, runsFree, type Signal } from '../model/network.ts';
 import { assessSignal } from '../model/performance.ts';
 import { selectPhases, wrapToCycle } from '../model/phases.ts';
 import { computeTraffic, type Timings } from '../model/platoons.ts';
-import { predictTotals } from '../model/prediction.ts';
-import { countRisks } from '../model/risks.ts';
 import type { CycleRange, KeptReason, Timing } from '../model/search-input.ts';
 import { searchSystem } from './cycle-search.ts';
 import { HillClimb, type SignalSystem, shiftTiming } from './hill-climb.ts';
@@ -32,7 +30,13 @@ import {
   type SignalRequirements,
 } from './requirements.ts';
 import { measureCycleS, splitsOf } from './rings.ts';
-import { addRisks, listRisenRisks, RISK_NAMES } from './risk-limits.ts';
+import {
+  countAddedRisks,
+  findRiskLimits,
+  listRisenRisks,
+  PLATOON_ERROR_FACTOR,
+  RISK_NAMES,
+} from './risk-limits.ts';
 import { findGuardedGroups } from './service-level.ts';
 import { buildSignalTrees, type SignalTree } from './signal-tree.ts';
 import { computeReservesS, listApproachPhases } from './split-reserves.ts';
@@ -48,9 +52,6 @@ export type Decision =
 
 /** A smaller predicted gain is within the error of the method. */
 export const GAIN_MIN_PERCENT = 5;
-
-/** The delay of a platoon depends on the second at which it arrives, so a change may be off by this factor. */
-const PLATOON_ERROR_FACTOR = 1.5;
 
 const ENDS_COORDINATION =
   'the timing found would end the coordination with a neighbour; --break-coordination allows that';
@@ -145,7 +146,7 @@ const searchSystems = (
       searches: joinMaps(parts.map(({ searches }) => searches)),
       requirements: joinMaps(parts.map(({ requirements }) => requirements)),
       streets,
-      riskLimits: parts.map((part) => part.riskLimits).reduce((a, b) => addRisks(a, b)),
+      riskLimits: joinMaps(parts.map(({ riskLimits }) => riskLimits)),
       guarded: new Set(parts.flatMap((part) => [...part.guarded])),
       goals: goals.filter(({ stops }) => stops.some(({ signal }) => tree.has(signal))),
       surroundings: computeTraffic(timings),
@@ -189,7 +190,7 @@ const buildSystem = (
   return {
     tree,
     existing,
-    riskLimits: predictTotals(traffic),
+    riskLimits: findRiskLimits(traffic),
     guarded: findGuardedGroups(traffic),
     searches,
     requirements: listRequirements(movable, { ids, isForced }),
@@ -259,10 +260,10 @@ const decideSystem = (
   );
   if (violations < 0) return decisions;
   if (violations > 0) return keepAll({ code: 'no-allowed-timing', message: ENDS_COORDINATION });
-  const approaches = members.flatMap(({ signal }) => signal.approaches);
-  const count = (some: Timings) => countRisks(approaches, computeTraffic(some));
-  const [before, after] = [count(all), count(applyDecisions(all, decisions))];
-  const risen = listRisenRisks(before, after).map((risk) => RISK_NAMES[risk]);
+  const signals = members.map(({ signal }) => signal);
+  const limits = findRiskLimits(computeTraffic(all));
+  const added = countAddedRisks(signals, computeTraffic(applyDecisions(all, decisions)), limits);
+  const risen = listRisenRisks(added).map((risk) => RISK_NAMES[risk]);
   if (risen.length > 0)
     return keepAll({
       code: 'adds-risk',
@@ -281,21 +282,22 @@ const decideSystem = (
 
 const favoursStreet = ({ goals }: SignalSystem): boolean => listFavoured(goals).length > 0;
 
-/** Returns why the saving in delay is not worth a change, if it is not. */
+/**
+ * Returns why the saving in delay is not worth a change, if it is not. The platoons at a signal without
+ * counts are included, because an offset could otherwise gain by stopping them there.
+ */
 const checkDelayGain = (
   system: SignalSystem,
   members: readonly SignalStudy[],
   timings: Timings,
 ): string | undefined => {
-  const counted = members.map(({ signal }) => signal).filter(hasUsableCounts);
-  const computeDelayS = (some: Timings) => predictTotals(computeTraffic(some)).delayS;
-  const existingS = computeDelayS(system.existing);
-  const gainPercent = existingS > 0 ? 100 * (1 - computeDelayS(timings) / existingS) : 0;
-  const computeCost = (some: Timings) =>
-    new HillClimb({ ...system, goals: [] }, some).settle().cost;
+  const settle = (some: Timings) => new HillClimb({ ...system, goals: [] }, some).settle();
+  const [before, after] = [settle(system.existing), settle(timings)];
+  const gainPercent = before.delay > 0 ? 100 * (1 - after.delay / before.delay) : 0;
+  const signals = members.map(({ signal }) => signal);
   const hasGain = gainPercent >= GAIN_MIN_PERCENT;
-  const isRobust = computeCautiousSaving(counted, system.existing, timings) > 0;
-  if (hasGain && isRobust && computeCost(timings) < computeCost(system.existing)) return undefined;
+  const isRobust = computeCautiousSaving(signals, system.existing, timings) > 0;
+  if (hasGain && isRobust && after.cost < before.cost) return undefined;
   const effect =
     gainPercent < 0
       ? `adds ${(-gainPercent).toFixed(1)} % to the delay`

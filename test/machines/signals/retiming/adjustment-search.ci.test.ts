@@ -26,6 +26,7 @@ import {
   findCycleGreens,
   listTimings,
 } from '../../../../machines/signals/signal-control/plans/existing-timing.ts';
+import { describeDistrict } from '../../../../machines/signals/timing-search/district-input.ts';
 import { checkPlan } from '../../../../protocol/district/check-intersection.ts';
 import type { Group, Intersection, Link } from '../../../../protocol/district/district.ts';
 import type { TrafficReport } from '../../../../protocol/district/events/retiming-job.ts';
@@ -258,6 +259,40 @@ describe('at adaptive signals on a fast road, within a scheduled plan', () => {
     const alone = { ...state, members: state.members.map((one) => ({ ...one, links: [] })) };
     const light = reportOf([200, 100]);
     expect(adjust(alone, [['x', light]]).adjustments).toBeUndefined();
+  });
+
+  test.each([
+    [560, true],
+    [730, false],
+  ])('with %i vehicles an hour on the side streets, a shorter cycle is %s', (sideVph, isUsed) => {
+    const own = reportOf([300, sideVph]);
+    const timings = timingsOf(
+      runningPlanOf(
+        adjust(state, [
+          ['x', own],
+          ['y', own],
+        ]),
+      ),
+    );
+    expect(timings.map(({ cycleS }) => cycleS < 80)).toEqual([isUsed, isUsed]);
+  });
+
+  test('a turn bay adds a third of a lane to the capacity of its through traffic', () => {
+    const plain = adaptive('x');
+    const bay = { link: 2, from: 'x.in0_1', to: 'x.out1_0', direction: 'r' };
+    const groups = plain.groups.map((one, k) =>
+      k === 0 ? { ...one, movements: [...(one.movements ?? []), bay] } : one,
+    );
+    const signals = timingsOf(state.plan)
+      .slice(0, 1)
+      .map((timing) => ({
+        intersection: { ...plain, groups },
+        timing,
+        flows: undefined,
+        mayChange: 'offset' as const,
+      }));
+    const [main] = describeDistrict(signals, []).signals[0]?.approaches ?? [];
+    expect(main?.groups).toMatchObject([{ lanes: 1, saturationVph: 2400 }]);
   });
 
   test('an adjustment that exceeds the risks of the plan ends without a trial', () => {

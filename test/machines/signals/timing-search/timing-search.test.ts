@@ -1,6 +1,13 @@
 /** Properties of the timing search on seeded streets, and its predictions of risk. */
 import { describe, expect, test } from 'vitest';
+import { createSignal as connectable } from '../../../../machines/signals/timing-search/model/network.ts';
+import { followTimings } from '../../../../machines/signals/timing-search/model/platoons.ts';
 import type { SignalInput } from '../../../../machines/signals/timing-search/model/search-input.ts';
+import {
+  countAddedRisks,
+  findRiskLimits,
+  listRisenRisks,
+} from '../../../../machines/signals/timing-search/search/risk-limits.ts';
 import {
   predictTimings,
   searchTimings,
@@ -25,8 +32,8 @@ describe.each(['offset', 'cycle', 'everything'] as const)('if %s may change', (m
       );
       expect(result).toMatchObject({ before, after });
       for (const risk of ['dilemmaDrivers', 'caughtTurns'] as const)
-        expect(Math.round(result.after[risk]), `${risk} of seed ${seed}`).toBeLessThanOrEqual(
-          Math.round(result.before[risk]),
+        expect(result.after[risk], `${risk} of seed ${seed}`).toBeLessThan(
+          result.before[risk] + 0.5,
         );
       expect(result.after.delayS).toBeLessThanOrEqual(result.before.delayS);
       for (const { id, timing, mayChange: allowed } of signals) {
@@ -75,6 +82,82 @@ test('heavier oncoming traffic catches more turns, and at most one at each amber
   );
   expect(heavy).toBeGreaterThan(3 * light);
   expect(heavy).toBeLessThan(3600 / 120);
+});
+
+test('an amber counts once, even if it catches a turn from each side', () => {
+  const signal = createSignal({ leftVph: 300, oncomingVph: 1800 });
+  const approaches = [
+    { groups: [createThrough('east', 1800, 1), createLeft(300, 'west')] },
+    { groups: [createThrough('west', 1800, 1), createLeft(300, 'east')] },
+  ];
+  const { caughtTurns } = predict({ ...signal, approaches });
+  expect(2 * predict(signal).caughtTurns).toBeGreaterThan(3600 / 120);
+  expect(caughtTurns).toBeGreaterThan(predict(signal).caughtTurns);
+  expect(caughtTurns).toBeLessThan(3600 / 120);
+});
+
+test('an amber just before a platoon counts as meeting a part of it', () => {
+  const first = createSignal({ fastVph: 0 });
+  const link = { from: 'a', lengthM: 200, travelS: 10, sources: [{ group: 'east', share: 1 }] };
+  const countDrivers = (offsetS: number) => {
+    const { approaches, timing } = createSignal({});
+    const linked = approaches.map((one, k) => (k === 0 ? { ...one, link } : one));
+    const second = { ...first, id: 'b', approaches: linked, timing: { ...timing, offsetS } };
+    return predictTimings({ signals: [first, second] }, new Map()).dilemmaDrivers;
+  };
+  // The platoon's front arrives at 13 s, and these zones end at 10.5 s and 20 s earlier.
+  expect(countDrivers(60)).toBeGreaterThan(3 * countDrivers(40));
+});
+
+test('a saving at one signal does not offset an equal rise at another', () => {
+  const signals = ['a', 'b'].map((id) => connectable({ ...createSignal({}), id }));
+  const long = createSignal({}).timing;
+  const short = { ...long, cycleS: 60, phases: [createStage(1, 0, 35), createStage(2, 35, 25)] };
+  const limits = findRiskLimits(followTimings(signals, new Map([['a', short]])));
+  const swapped = followTimings(signals, new Map([['b', short]]));
+  expect(listRisenRisks(countAddedRisks(signals, swapped, limits))).toEqual(['dilemmaDrivers']);
+});
+
+test('a gain counts the platoons that a signal without counts stops', () => {
+  const linkFrom = (from: string, group: string) => ({
+    from,
+    lengthM: 240,
+    travelS: 20,
+    sources: [{ group, share: 1 }],
+  });
+  const base = { ...createSignal({}), mayChange: 'offset' } as const;
+  const through = (id: string, flowVph: number) => ({
+    ...createThrough(id, flowVph, 1),
+    fastVph: 0,
+  });
+  const first: SignalInput = {
+    ...base,
+    approaches: [
+      { groups: [through('east', 900)] },
+      { groups: [through('west', 600)], link: linkFrom('b', 'west') },
+    ],
+  };
+  const createSecond = (offsetS: number, eastVph: number): SignalInput => ({
+    ...base,
+    id: 'b',
+    timing: { ...base.timing, offsetS },
+    approaches: [
+      { groups: [through('east', eastVph)], link: linkFrom('a', 'east') },
+      { groups: [through('west', 600)] },
+    ],
+    hasCounts: eastVph > 0,
+    mayChange: 'nothing',
+  });
+  const gains = Array.from({ length: 24 }, (_, k) => 5 * k).flatMap((offsetS) => {
+    const { retimed } = searchTimings({ signals: [first, createSecond(offsetS, 0)] });
+    const counted = { signals: [first, createSecond(offsetS, 900)] };
+    const [before = 0, after = 0] = [new Map(), retimed].map(
+      (timings) => predictTimings(counted, timings).delayS,
+    );
+    return retimed.size > 0 ? 1 - after / before : [];
+  });
+  expect(gains.length).toBeGreaterThan(0);
+  expect(Math.min(...gains)).toBeGreaterThan(0.04);
 });
 
 test.each([
