@@ -49,6 +49,7 @@ import {
   type ScenarioStep,
   startScenario,
 } from './simulator/running-scenario.ts';
+import { StepLamps } from './simulator/step-lamps.ts';
 import { type RiskCounts, summarisePedestrianWaits } from './summary/risk-counts.ts';
 import type { RunFigures } from './summary/run-figures.ts';
 import { computeWarmUpS } from './warm-up.ts';
@@ -356,8 +357,10 @@ const runSteps = async (
   const plans = new PlanHistory();
   let sumoMs = 0;
   const shown = new Map<string, Lamps>();
-  const showChanged = () => {
-    for (const [id, current] of lamps) {
+  const fitted = new Map(district.intersections.map((one) => [one.id, new StepLamps(one)]));
+  const showChanged = (stepStartMs: number) => {
+    for (const [id, sampled] of lamps) {
+      const current = fitted.get(id)?.show(sampled, stepStartMs) ?? sampled;
       if (shown.get(id) === current) continue;
       traffic.show(id, current);
       shown.set(id, current);
@@ -365,11 +368,10 @@ const runSteps = async (
     }
   };
   for (let k = 0; endS === undefined || traffic.timeS < endS - stepS / 2; k += 1) {
-    // Sample the lamp states in the middle of the SUMO step, so that the timing error is at most
-    // half a step.
+    // Sampling in the middle of the SUMO step rounds each change to the nearest step.
     await districts.run(originMs + (k + 0.5) * stepS * 1000);
     if (districts.violations.length > 0) break;
-    showChanged();
+    showChanged(Math.round(k * stepS * 1000));
     faultEffects.recordLeaders(stepS);
     if (setup.planChoice) plans.sample(districts.all, k * stepS);
     // The nodes get their first sensor readings at the end of the first step.
