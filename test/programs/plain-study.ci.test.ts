@@ -8,7 +8,7 @@ import type { DriveOptions } from '../../studies/drive/drive-options.ts';
 import { prepareDrive } from '../../studies/drive/drive-setup.ts';
 import { measure } from '../../tools/bench/control/measure-run.ts';
 import { prepareScenario } from '../../tools/bench/control/scenarios.ts';
-import { STUDY_TABLES } from '../../tools/bench/control/table-list.ts';
+import { STREET_TABLES } from '../../tools/bench/control/table-list.ts';
 import { Sandbox } from '../e2e/processes.ts';
 import { isInstalled, warnIfSumoMissing } from '../simulation/traffic/small-town.ts';
 import { ROOT } from '../source-text.ts';
@@ -37,12 +37,10 @@ describe.skipIf(!isInstalled)('a scenario of actuated signals, built without opt
       { kind: 'corridor', name: 'two', file: UTDF, signals: [1, 2] },
       { data: ROOT, work: sandbox.path('work') },
     );
-    const { controls } = STUDY_TABLES.corridors;
-    for (const [control, delayS] of [
-      [controls.Existing, plain.existingDelayS],
-      [controls.Adaptive, plain.meanDelayS],
-    ]) {
-      const options = { ...control.options, seed: 1, endS: END_S };
+    const { controls } = STREET_TABLES['streets-zones'];
+    for (const [name, control] of Object.entries(controls)) {
+      const delayS = name === 'Existing' ? plain.existingDelayS : plain.meanDelayS;
+      const options = { ...control.options, seed: 1, warmUpS: undefined, endS: END_S };
       const { meanDelayS } = await measure({ ...control, file: own, options });
       expect(meanDelayS).toBeCloseTo(delayS, 2);
     }

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { VERSION } from '../../runtime/version.ts';
 import { digestModule, digestScenario } from '../../tools/bench/control/digests.ts';
-import { CORRIDORS, RETIMED_CORRIDORS } from '../../tools/bench/control/networks.ts';
+import { RETIMED_CORRIDORS } from '../../tools/bench/control/networks.ts';
 import { compareWithRelease } from '../../tools/bench/control/release-comparison.ts';
 import {
   conditionsOf,
@@ -21,7 +21,6 @@ import { listMissedTargets } from '../../tools/bench/control/targets.ts';
 import { openRunCache } from '../../tools/bench/run-cache.ts';
 import { PREVIOUS_RELEASE } from '../../tools/releases/previous-release.ts';
 import { removeFolder } from '../remove-folder.ts';
-import { createCorridorRows, editElliot, SHORTFALL } from './corridor-rows.ts';
 
 type Figures = Row['figures'];
 
@@ -62,54 +61,6 @@ test('a second baseline gets columns and a sentence, and no target applies to it
   expect(listMissedTargets(networks)).toEqual([]);
 });
 
-test('the corridor table compares adaptive control with both timings', () => {
-  const text = TABLE_FORMATS.corridors(createCorridorRows());
-  expect(text).toContain('| 100.0 ± 0.0 | 60.0 ± 0.0 | −40 ± 0 % | 80.0 ± 0.0 | −25 ± 0 % |');
-  expect(text).toMatch(/overloaded streets, the mean.* is −40 %.*retimed.* is −25 %/s);
-});
-
-test('advance loops are compared with the existing timing and with the zones alone', () => {
-  const rows = Object.entries({ Existing: 100, Adaptive: 80, 'Advance loops': 60 }).map(
-    ([control, delayS]): Row => ({
-      table: 'advance-loops',
-      network: 'elliot-213',
-      control,
-      figures: { delayS: [delayS, delayS] },
-    }),
-  );
-  expect(TABLE_FORMATS['advance-loops'](rows)).toContain('| elliot-213 | −40 ± 0 % | −25 ± 0 % |');
-});
-
-test('the corridors get a table of risks with paired intervals', () => {
-  const worstMovement = {
-    light: '9',
-    movement: 'EBL',
-    before: 30,
-    after: 42,
-    change: 12,
-    changeMargin: 3,
-  };
-  const rows = createCorridorRows(({ control }) =>
-    control === 'Existing'
-      ? { figures: { dilemmaZonePercent: [2, 3], arrivalsOnGreenPercent: [60, 70] } }
-      : {
-          figures: { dilemmaZonePercent: [1, 4], arrivalsOnGreenPercent: [50, 60] },
-          worstMovement,
-        },
-  );
-  expect(TABLE_FORMATS.corridors(rows)).toContain(
-    '| 2.5 → 2.5 (0.0 ± 12.7) |  | **65.0 → 55.0 (−10.0 ± 0.0)** |  |  |  | EBL at 9: 30.0 → 42.0 (+12.0 ± 3.0) |',
-  );
-});
-
-test('an overloaded street stays in the table, marked, and is left out of its means', () => {
-  const text = TABLE_FORMATS.corridors(
-    createCorridorRows(editElliot('Existing', { ...SHORTFALL, figures: { delayS: [900, 900] } })),
-  );
-  expect(text).toContain('| Elliot Road, **overloaded** (213, 215, 216, 219) | 900.0');
-  expect(text).toContain(`is −40 %. Delay falls significantly on ${CORRIDORS.length - 1} of`);
-});
-
 test('the collisions of `sumo-actuated` get a column only if they were measured', () => {
   const insert = (control: string, figures: Figures) => (row: Row) =>
     row.control === 'Existing' ? [row, { ...row, control, figures }] : [row];
@@ -124,8 +75,8 @@ test('a measurement replaces only its tables, and the others keep their version'
     conditions: { version: `${version}`, sumo: '1.15.0' },
     rows: tables.flatMap((table) => createRows(table, 'a', {}, { delayS: [version] })),
   });
-  const tables = ['corridors', 'networks', 'maps'] as const;
-  const mixed = [measure(1, ...tables), measure(2, 'maps'), measure(3, 'corridors')].reduce(
+  const tables = ['failures', 'networks', 'maps'] as const;
+  const mixed = [measure(1, ...tables), measure(2, 'maps'), measure(3, 'failures')].reduce(
     replaceTables,
   );
   expect(mixed.rows.flatMap(({ figures }) => figures.delayS ?? [])).toEqual([3, 1, 2]);
@@ -185,35 +136,6 @@ test.each<[string, Row[], RegExp]>([
   expect(listMissedTargets(rows)).toEqual([expect.stringMatching(message)]);
 });
 
-test.each<[string, Row[], RegExp]>([
-  [
-    'a corridor loses much',
-    createCorridorRows(editElliot('Adaptive', { figures: { delayS: [111, 111] } })),
-    /elliot-213, Adaptive: delayS rises/,
-  ],
-  [
-    'a corridor gains a risk that it did not have',
-    createCorridorRows(({ control }) => ({
-      figures: { strandedTurns: control === 'Adaptive' ? [1, 1] : [0, 0] },
-    })),
-    /elliot-213, Adaptive: strandedTurns rises/,
-  ],
-  [
-    'the corridors gain too little',
-    createCorridorRows(
-      ({ control }) => control === 'Adaptive' && { figures: { delayS: [99, 99] } },
-    ),
-    /corridors: the mean gain is below/,
-  ],
-  [
-    'too few streets serve their counts',
-    createCorridorRows(({ network }) => network !== 'elliot-213' && SHORTFALL),
-    /only 1 streets are not overloaded/,
-  ],
-])('a target of the corridors is missed if %s', (_, rows, message) => {
-  expect(listMissedTargets(rows)).toContainEqual(expect.stringMatching(message));
-});
-
 test('the published results meet every target', () => {
   expect(listMissedTargets(readResults().rows)).toEqual([]);
 });
@@ -222,23 +144,6 @@ test('every published table has been measured for this release', () => {
   const { conditions, earlier = {} } = readResults();
   expect(conditions.version).toBe(VERSION);
   expect(earlier).toEqual({});
-});
-
-test('a street that keeps its timing lowers the mean gain of retime', () => {
-  const listMisses = (keptCount: number) =>
-    listMissedTargets(
-      CORRIDORS.flatMap(({ name }, k) =>
-        createRows('synchro-retiming', name, { delayS: [10, 10] }, { delayS: [9, 9] }).slice(
-          0,
-          k < keptCount ? 1 : 2,
-        ),
-      ),
-      createCorridorRows(),
-    );
-  expect(listMisses(Math.floor(CORRIDORS.length / 2) - 1)).toEqual([]);
-  expect(listMisses(Math.ceil(CORRIDORS.length / 2) + 1)).toEqual([
-    'synchro-retiming: the mean gain is below 5 %',
-  ]);
 });
 
 test('the published results have every network, control and seed', () => {

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { parseSynchroInput } from '../../formats/synchro/synchro-input.ts';
 import { retimeUtdf } from '../../studies/retime-synchro/retime-utdf.ts';
-import { GRID, JUDGED_NETWORKS } from '../../tools/bench/control/networks.ts';
+import { GRID } from '../../tools/bench/control/networks.ts';
 import {
   FAMILIES,
   type FamilyName,
@@ -14,11 +14,14 @@ import { STREET_TABLES, type StreetTableName } from '../../tools/bench/control/t
 import { TABLE_FORMATS } from '../../tools/bench/control/table-text.ts';
 import { listMissedTargets } from '../../tools/bench/control/targets.ts';
 import { sized } from '../size.ts';
-import { SHORTFALL } from './corridor-rows.ts';
+
+const SHORTFALL = {
+  unservedCounts: [{ node: '105', movement: 'NBT', countedVph: 1000, unserved: 150 }],
+};
 
 /** Every network gains 20 %, except for what `edit` returns. */
 const createRows = (table: StreetTableName, edit: (row: Row) => Partial<Row> | false): Row[] =>
-  JUDGED_NETWORKS.flatMap(({ name: network }) =>
+  STREET_TABLES[table].networks.flatMap(({ name: network }) =>
     Object.entries({ Existing: 100, Adaptive: 80 }).map(([control, value]) => {
       const figures = { delayS: [value, value], stops: [value, value], dilemmaDrivers: [5, 9] };
       const row = { table, network, control, figures };
@@ -56,6 +59,7 @@ test('no overloaded street, grid or family counts towards a mean', () => {
         ...(network === 'priest-105' && SHORTFALL),
       },
   );
+  expect(TABLE_FORMATS['streets-zones'](rows)).toContain('| priest-105, **overloaded** |');
   expect(TABLE_FORMATS['streets-zones'](rows)).toMatch(/not overloaded, delay changes by −20 %/);
 });
 

@@ -1,5 +1,4 @@
 /** Generates the manual's traffic tables from the file of results. */
-import { averageRetimingChange } from '../bench/control/corridor-results.ts';
 import { type Conditions, readResults } from '../bench/control/results.ts';
 import {
   STREET_TABLE_NAMES,
@@ -31,11 +30,6 @@ const describeConditions = (): string => {
   ].join(' ');
 };
 
-const describeRetimingGain = (): string => {
-  const percent = averageRetimingChange(readRows('synchro-retiming'), readRows('corridors')) ?? 0;
-  return `On the streets that count among the [corridors](#corridors), including those that keep their timing, the delay ${percent > 0 ? 'rises' : 'falls'} by ${Math.abs(percent).toFixed(1)} % on average.`;
-};
-
 const STREET_TITLES: Record<StreetTableName, string> = {
   'streets-zones': 'Adaptive control with the file’s detectors',
   'streets-loops': 'Adaptive control with advance loops',
@@ -46,17 +40,14 @@ const STREET_TITLES: Record<StreetTableName, string> = {
 const generateStreetTables = (): string =>
   STREET_TABLE_NAMES.filter((name) => readRows(name).length > 0)
     .map((name) => `#### ${STREET_TITLES[name]}\n\n${generateTable(name)()}`)
-    .join('\n\n') || 'These tables have not been measured yet.';
+    .join('\n\n');
 
 export const TRAFFIC_SECTIONS = {
   trafficStreets: generateStreetTables,
   trafficConditions: describeConditions,
-  trafficCorridors: generateTable('corridors'),
-  trafficAdvanceLoops: generateTable('advance-loops'),
   trafficFailures: generateTable('failures'),
   trafficNetworks: generateTable('networks'),
   trafficMaps: generateTable('maps'),
   trafficAutomaticRetiming: generateTable('automatic-retiming'),
-  trafficSynchroRetiming: () =>
-    `${generateTable('synchro-retiming')()}\n\n${describeRetimingGain()}`,
+  trafficSynchroRetiming: generateTable('synchro-retiming'),
 };

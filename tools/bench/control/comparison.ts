@@ -5,7 +5,7 @@ import {
   estimateChangePercent,
   estimateDifference,
 } from '../../../studies/comparison/statistics.ts';
-import type { Network } from './networks.ts';
+import { GRID, type Network } from './networks.ts';
 import type { Figure, Row } from './results.ts';
 
 export interface Comparison<Place extends Network = Network> {
@@ -43,6 +43,17 @@ export const listChanges = <Place extends Network>(
     const before = baseline ? own.find(({ control }) => control === baseline) : own[0];
     return before && after ? { network, before, after } : [];
   });
+
+/**
+ * The comparisons of a street table that count towards its means: no grid, family or overloaded street.
+ * A street is overloaded if its existing timing does not serve its counts. That looks only at SUMO's
+ * own runs, so no result of Greenwave can decide which streets count.
+ */
+export const selectCountedStreets = (changes: readonly Comparison[]): Comparison[] =>
+  changes.filter(
+    ({ network, before }) =>
+      network.kind === 'corridor' && network.name !== GRID.name && !before.unservedCounts,
+  );
 
 export const valuesOf = (row: Row, figure: Figure): readonly number[] => row.figures[figure] ?? [];
 

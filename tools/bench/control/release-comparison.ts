@@ -7,9 +7,9 @@ import { PREVIOUS_RELEASE } from '../../releases/previous-release.ts';
 import { formatChangePercent } from '../markdown.ts';
 import { type Comparison, countJams, estimateChange, rises, valuesOf } from './comparison.ts';
 import { RESULTS_FILE, type Row, roundRows } from './results.ts';
-import { STUDY_TABLES, type Table } from './table-list.ts';
+import { SIMULATED_TABLES, type Table } from './table-list.ts';
 
-const COMPARED_TABLES = ['corridors', 'networks', 'maps'] as const;
+const COMPARED_TABLES = ['streets-zones', 'networks', 'maps'] as const;
 
 /** Reads from Git, because a measurement overwrites the file. A shallow clone gives no rows. */
 export const readReleasedRows = (): readonly Row[] => {
@@ -25,7 +25,7 @@ export const readReleasedRows = (): readonly Row[] => {
 export const compareWithRelease = (released: readonly Row[], rows: readonly Row[]): string[] => {
   const rounded = roundRows(rows);
   const pairs = COMPARED_TABLES.flatMap((table) => {
-    const { networks }: Table = STUDY_TABLES[table];
+    const { networks }: Table = SIMULATED_TABLES[table];
     return networks.flatMap((network) => {
       const isOwn = (row: Row) => row.table === table && row.network === network.name;
       const after = rounded.findLast(isOwn);

@@ -3,7 +3,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { resolvePackagePath } from '../../../runtime/files/installation.ts';
-import type { RiskChanges } from '../../../studies/comparison/risk-changes.ts';
 import type { UnservedCount } from '../../../studies/comparison/unserved-counts.ts';
 import type { RunFigure } from './run-figures.ts';
 import type { TableName } from './table-list.ts';
@@ -26,8 +25,6 @@ export interface Row {
   readonly figures: Readonly<Partial<Record<Figure, readonly number[]>>>;
   /** Set if the row is a baseline that does not serve its counts. */
   readonly unservedCounts?: readonly UnservedCount[] | undefined;
-  /** On a corridor, the movement whose delay rises most against the first row of its network. */
-  readonly worstMovement?: RiskChanges['worstMovement'] | undefined;
   /** Why these runs say nothing about their control, such as a safety violation. */
   readonly problem?: string | undefined;
 }

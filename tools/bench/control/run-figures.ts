@@ -1,6 +1,5 @@
 /** The figures of one run that a table can show. A run without such a figure gives undefined. */
 import { sumOf } from '../../../protocol/arithmetic.ts';
-import { RISK_MEASURES, type RiskKey } from '../../../studies/comparison/risk-measures.ts';
 import type { StudyFigures } from '../../../studies/comparison/study-run.ts';
 import type { Network } from './networks.ts';
 
@@ -32,12 +31,7 @@ export const RUN_FIGURES = {
   longestRedS: (run) => run.longestRedS,
 } satisfies Record<string, (run: StudyFigures, network: Network) => number | undefined>;
 
-export type RunFigure = keyof typeof RUN_FIGURES | RiskKey;
-
-const isRisk = (name: RunFigure): name is RiskKey => name in RISK_MEASURES;
-
-const readFigure = (name: RunFigure, run: StudyFigures, network: Network) =>
-  isRisk(name) ? RISK_MEASURES[name].figure(run) : RUN_FIGURES[name](run, network);
+export type RunFigure = keyof typeof RUN_FIGURES;
 
 /** Returns each figure for all seeds, and omits one that a run lacks. */
 export const listFigures = (
@@ -47,6 +41,6 @@ export const listFigures = (
 ): Partial<Record<RunFigure, number[]>> =>
   Object.fromEntries(
     names
-      .map((name) => [name, runs.flatMap((run) => readFigure(name, run, network) ?? [])] as const)
+      .map((name) => [name, runs.flatMap((run) => RUN_FIGURES[name](run, network) ?? [])] as const)
       .filter(([, values]) => values.length === runs.length),
   );

@@ -3,7 +3,6 @@
 import { readScenario } from '../../../formats/sumo/scenario.ts';
 import { findInvalidReason } from '../../../studies/comparison/invalid-run.ts';
 import { runInParallel } from '../../../studies/comparison/parallel-runs.ts';
-import { compareRisks } from '../../../studies/comparison/risk-changes.ts';
 import type { StudyFigures } from '../../../studies/comparison/study-run.ts';
 import { findUnservedCounts } from '../../../studies/comparison/unserved-counts.ts';
 import type { RunCache } from '../run-cache.ts';
@@ -59,7 +58,6 @@ export const measureStudyTable = async (
   const runsOf = (k: number) => runs.slice(k * seeds.length, (k + 1) * seeds.length);
   return rows.map(({ network, control, settings }, k) => {
     const own = runsOf(k);
-    const baseline = runsOf(rows.findIndex((row) => row.network === network));
     const hasCounts = settings.options.control === 'filed' && network.kind !== 'corridor family';
     const unserved = hasCounts ? findUnservedCounts(own) : [];
     return {
@@ -68,7 +66,6 @@ export const measureStudyTable = async (
       control,
       figures: listFigures(own, network, figures),
       unservedCounts: unserved.length > 0 ? unserved : undefined,
-      worstMovement: table === 'corridors' ? compareRisks(baseline, own).worstMovement : undefined,
       problem: findInvalidReason(own),
     };
   });

@@ -3,11 +3,9 @@
  * so that each release measures them again.
  */
 
-import { RISK_KEYS } from '../../../studies/comparison/risk-measures.ts';
 import type { StudyOptions } from '../../../studies/comparison/study-run.ts';
 import type { Control } from './measure-run.ts';
 import {
-  ADVANCE_LOOP_CORRIDORS,
   CORRIDORS,
   GENERATED_MAPS,
   JUDGED_NETWORKS,
@@ -15,6 +13,7 @@ import {
   type Network,
   PRETIMED_CORRIDORS,
   PUBLIC_NETWORKS,
+  selectVariantStreets,
 } from './networks.ts';
 import type { RunFigure } from './run-figures.ts';
 import { PRETIMED_DEMAND_S } from './scenarios.ts';
@@ -38,34 +37,6 @@ const EXISTING: Control = { options: { control: 'filed' } };
 const SECOND_HALF = { warmUpS: PRETIMED_DEMAND_S / 2 };
 
 export const STUDY_TABLES = {
-  corridors: {
-    networks: CORRIDORS,
-    controls: {
-      Existing: EXISTING,
-      Retimed: { ...EXISTING, isRetimed: true },
-      Adaptive: asInstalled(),
-    },
-    seedCount: 5,
-    figures: [
-      'delayS',
-      'endToEndStops',
-      'strandedTurns',
-      'caughtChanges',
-      'signalCollisions',
-      ...RISK_KEYS,
-      'teleports',
-    ],
-  },
-  'advance-loops': {
-    networks: ADVANCE_LOOP_CORRIDORS,
-    controls: {
-      Existing: EXISTING,
-      Adaptive: asInstalled(),
-      'Advance loops': asInstalled({ sensing: 'existing+advance' }),
-    },
-    seedCount: 5,
-    figures: ['delayS', 'endToEndStops', 'caughtChanges', 'dilemmaZonePercent', 'teleports'],
-  },
   failures: {
     // The corridor with the most nodes, and an overloaded one.
     networks: CORRIDORS.filter(({ name }) => ['university-25', 'kyrene-180'].includes(name)),
@@ -135,18 +106,24 @@ export const pairWithExisting = (
   };
 };
 
-const defineStreetTable = (candidate: Control): Table => ({
-  networks: JUDGED_NETWORKS,
+const defineStreetTable = (candidate: Control, networks = JUDGED_NETWORKS): Table => ({
+  networks,
   controls: pairWithExisting(candidate),
   seedCount: 5,
   figures: [...JUDGED_FIGURES, 'teleports'],
 });
 
-/** Each compares one control with the existing timing, on the same streets, grid and families. */
+/** Each compares one control with the existing timing. The variants include the tuning street that lost most in 0.11.0. */
 export const STREET_TABLES = {
   'streets-zones': defineStreetTable(asInstalled()),
-  'streets-loops': defineStreetTable(asInstalled({ sensing: 'existing+advance' })),
-  'streets-off-peak': defineStreetTable({ ...asInstalled(), demandPercent: 60 }),
+  'streets-loops': defineStreetTable(
+    asInstalled({ sensing: 'existing+advance' }),
+    selectVariantStreets(69),
+  ),
+  'streets-off-peak': defineStreetTable(
+    { ...asInstalled(), demandPercent: 60 },
+    selectVariantStreets(105),
+  ),
   'streets-retimed': defineStreetTable({ ...EXISTING, isRetimed: true }),
 };
 

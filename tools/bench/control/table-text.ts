@@ -1,19 +1,6 @@
 /** Formats the rows of each traffic table as Markdown. A significant rise is bold. */
 
-import { sumOf } from '../../../protocol/arithmetic.ts';
-import { nameMovement } from '../../../studies/comparison/movement-losses.ts';
-import {
-  RISK_KEYS,
-  RISK_MEASURES,
-  type RiskKey,
-  type RiskMeasure,
-} from '../../../studies/comparison/risk-measures.ts';
-import {
-  comparePaired,
-  computeMean,
-  type Estimate,
-  estimateMean,
-} from '../../../studies/comparison/statistics.ts';
+import { computeMean, estimateMean } from '../../../studies/comparison/statistics.ts';
 import { formatChangePercent, formatEstimate, formatNumber, formatTable } from '../markdown.ts';
 import {
   type Comparison,
@@ -25,11 +12,10 @@ import {
   isBaseline,
   listChanges,
   rises,
+  selectCountedStreets,
   valuesOf,
 } from './comparison.ts';
-import { compareControls, compareCounted, selectCountedStreets } from './corridor-results.ts';
 import {
-  ADVANCE_LOOP_CORRIDORS,
   CORRIDORS,
   describeTuning,
   GENERATED_MAPS,
@@ -165,128 +151,6 @@ const describeJams = (rows: readonly Row[]): string => {
   return jams === 0 ? 'No run jams.' : `**Runs that jam: ${jams}.**`;
 };
 
-const summariseDelays = (changes: readonly Comparison[]): string =>
-  `the mean change in delay is ${formatMeanChange(changes, 'delayS')}. ` +
-  `Delay falls significantly on ${count(changes, falls, 'delayS')} of the ${changes.length} ` +
-  `streets, and rises significantly on ${count(changes, rises, 'delayS')}.`;
-
-const summariseStops = (changes: readonly Comparison[]): string =>
-  `Stops from end to end fall on ${count(changes, falls, 'endToEndStops')}, and rise on ${count(changes, rises, 'endToEndStops')}.`;
-
-const AGAINST_EXISTING = { before: 'Existing', after: 'Adaptive' };
-const AGAINST_RETIMED = { before: 'Retimed', after: 'Adaptive' };
-
-const summariseCorridors = (rows: readonly Row[]): string[] => {
-  const changes = compareCounted(rows, AGAINST_EXISTING);
-  if (changes.length === 0) return [];
-  const heldOut = changes.filter(({ network }) => network.isHeldOut);
-  const overRetimed = compareCounted(rows, AGAINST_RETIMED);
-  const [allExisting, allRetimed] = [AGAINST_EXISTING, AGAINST_RETIMED].map((controls) =>
-    formatMeanChange(compareControls(rows, controls), 'delayS'),
-  );
-  return [
-    [
-      `Without the overloaded streets, ${summariseDelays(changes)}`,
-      summariseStops(changes),
-      ...(heldOut.length > 0
-        ? [`On the held-out streets, the mean change is ${formatMeanChange(heldOut, 'delayS')}.`]
-        : []),
-      `Against the retimed signals, ${summariseDelays(overRetimed)}`,
-      summariseStops(overRetimed),
-      `With the overloaded streets, the two means would be ${allExisting} and ${allRetimed}.`,
-      describeJams(rows),
-    ].join('\n'),
-  ];
-};
-
-/** The mean of the baseline, and the paired change with its interval. A significant loss is bold. */
-const riskChange =
-  (key: RiskKey): Cell =>
-  (one) => {
-    const { digits, isMoreBetter }: RiskMeasure = RISK_MEASURES[key];
-    const comparison = comparePaired(valuesOf(one.before, key), valuesOf(one.after, key));
-    if (!comparison) return '';
-    const text = formatPairedChange(comparison.before.mean, comparison.change, digits);
-    return (isMoreBetter ? falls : rises)(one, key) ? `**${text}**` : text;
-  };
-
-const formatPairedChange = (
-  before: number,
-  { mean, margin }: Omit<Estimate, 'n'>,
-  digits: number,
-): string =>
-  `${before.toFixed(digits)} → ${(before + mean).toFixed(digits)} ` +
-  `(${formatNumber(mean, digits, '+')}${margin === undefined ? '' : ` ± ${margin.toFixed(digits)}`})`;
-
-const worstMovement: Cell = ({ after: { worstMovement: worst } }) =>
-  worst
-    ? `${nameMovement(worst)}: ${formatPairedChange(worst.before, { mean: worst.change, margin: worst.changeMargin }, 1)}`
-    : 'None';
-
-const tabulateRisks = (changes: readonly Comparison[]): string => {
-  const columns = RISK_KEYS.map((key) => {
-    const { name, unit } = RISK_MEASURES[key];
-    return [`${name.replace(/^./, (c) => c.toUpperCase())} (${unit})`, riskChange(key)];
-  });
-  return tabulate(changes, {
-    Corridor: ({ network }) => network.name,
-    ...Object.fromEntries(columns),
-    'Movement that loses most (s)': worstMovement,
-  });
-};
-
-const summariseRisks = (changes: readonly Comparison[]): string => {
-  const total = (figure: Figure) =>
-    (['before', 'after'] as const)
-      .map((side) => sumOf(changes.map((one) => computeMean(valuesOf(one[side], figure)))))
-      .map((sum) => sum.toFixed(0))
-      .join(' to ');
-  return (
-    `In an hour on all streets together, stranded turns go from ${total('strandedTurns')}, ` +
-    `changes that catch a turn from ${total('caughtChanges')}, ` +
-    `and collisions at signals from ${total('signalCollisions')}.`
-  );
-};
-
-const formatCorridors: Format = (rows) => {
-  const changes = compareControls(rows, AGAINST_EXISTING);
-  return [
-    tabulate(changes, {
-      'Corridor (`INTID`)': nameWithSignals,
-      ...delayColumns('Existing', 'Adaptive'),
-      ...against(
-        rows,
-        { control: 'Retimed' },
-        {
-          'Retimed delay (s)': interval('before', 'delayS', 1),
-          'Adaptive against that': change('delayS'),
-        },
-      ),
-      'Stops from end to end': bothMeans('endToEndStops', 2),
-    }),
-    ...summariseCorridors(rows),
-    tabulateRisks(changes),
-    summariseRisks(changes),
-  ].join('\n\n');
-};
-
-const formatAdvanceLoops: Format = (rows) => {
-  const changes = listChanges(rows, ADVANCE_LOOP_CORRIDORS);
-  const overZones = listChanges(rows, ADVANCE_LOOP_CORRIDORS, 'Adaptive');
-  return [
-    tabulate(changes, {
-      Corridor: ({ network }) => network.name,
-      'Delay against the existing timing': change('delayS'),
-      ...against(rows, { control: 'Adaptive' }, { 'Against the zones alone': change('delayS') }),
-      'Stops from end to end': bothMeans('endToEndStops', 2),
-      'Changes that catch a turn': bothMeans('caughtChanges', 1),
-      'In the dilemma zone (%)': bothMeans('dilemmaZonePercent', 1),
-    }),
-    `Against the existing timing, ${summariseDelays(changes)}\n` +
-      `Against the zones alone, ${summariseDelays(overZones)} ${describeJams(rows)}`,
-  ].join('\n\n');
-};
-
 const formatStreets: Format = (rows) => {
   const changes = listChanges(rows, JUDGED_NETWORKS);
   const counted = selectCountedStreets(changes);
@@ -403,8 +267,6 @@ export const TABLE_FORMATS: Readonly<Record<TableName, Format>> = {
   'streets-retimed': formatStreets,
   'streets-loops': formatStreets,
   'streets-off-peak': formatStreets,
-  corridors: formatCorridors,
-  'advance-loops': formatAdvanceLoops,
   failures: formatFailures,
   networks: formatNetworks,
   maps: formatMaps,

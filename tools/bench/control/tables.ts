@@ -113,7 +113,7 @@ try {
 } finally {
   pool.close();
 }
-for (const missed of listMissedTargets(rows, readResults().rows)) {
+for (const missed of listMissedTargets(rows)) {
   console.error(missed);
   process.exitCode = 1;
 }
