@@ -1,16 +1,5 @@
 /** Words the preview of a timing edit in terms of the editor's fields. */
-import type {
-  Difference,
-  EditableTiming,
-  EditPreview,
-  TimingEdit,
-} from '../../protocol/district/plan-review.ts';
-
-/** A free plan stores the sum of its splits as a cycle, which no signal runs. */
-export const listShownDifferences = (
-  { differences }: Pick<EditPreview, 'differences'>,
-  { cycleS }: Pick<EditableTiming, 'cycleS'>,
-): readonly Difference[] => differences.filter(({ field }) => cycleS !== null || field !== 'cycle');
+import type { EditableTiming, TimingEdit } from '../../protocol/district/plan-review.ts';
 
 /**
  * Relates the server's `problem` to what the user has typed. The server checks the resulting plan,

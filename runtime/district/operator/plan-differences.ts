@@ -50,7 +50,8 @@ const listValues = (
 const listTimingValues = (timing: SignalTiming, description: Intersection | undefined): Values => {
   const { cycleS, offsetS, splits, free, coordinated, fixedForceOffs } = timing;
   const values = new Map<string, PlanValue>([
-    ['cycle', cycleS],
+    // A free timing stores the sum of its splits as a cycle, which no signal runs.
+    ['cycle', free ? 'free' : cycleS],
     ['offset', offsetS],
   ]);
   if (description && hasNumberedPhases(description)) {
@@ -58,7 +59,6 @@ const listTimingValues = (timing: SignalTiming, description: Intersection | unde
       values.set(`phase ${one.phase}`, one.splitS);
   } else for (const one of splits) values.set(`stage ${one.stage}`, one.splitS);
   values.set('stage order', splits.map(({ stage }) => stage).join(', '));
-  values.set('runs free', free ? 'yes' : 'no');
   if (coordinated) values.set('coordinated', coordinated.join(', '));
   if (fixedForceOffs) values.set('fixed force-offs', fixedForceOffs.join(', '));
   return values;

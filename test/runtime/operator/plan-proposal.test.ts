@@ -120,6 +120,20 @@ describe('a split', () => {
     expect(() => propose('b:5=24', { plan: 'noon' })).toThrow('the district has AM, PM');
   });
 
+  test('of a free plan changes no cycle, although the sum of the splits changes', () => {
+    const plan = createPlan('night');
+    const intersections = plan.intersections.map(({ coordinated: _, ...one }) => ({
+      ...one,
+      free: true,
+    }));
+    const plans = [createPlan('AM'), { ...plan, intersections }];
+    const state = createState(undefined, withDefaults({ ...FILE, plans }));
+    expect(summarise(propose('a:4=41', { plan: 'night' }, state))).toEqual([
+      'night a phase 4 35 41',
+      'night a phase 8 35 41',
+    ]);
+  });
+
   test('goes into a copy if it is limited in time', () => {
     expect(propose('a:5=24', { forS: 60 })).toMatchObject({ copy: { id: 'AM+1' }, forS: 60 });
   });

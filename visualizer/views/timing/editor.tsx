@@ -8,7 +8,7 @@ import { formatDifferenceValue } from '../../../protocol/district/plan-review.ts
 import { OperationButton } from '../../elements/operation-button.tsx';
 import { useQuery } from '../../elements/use-query.ts';
 import { type DistrictView, formatIntersection } from '../../model/district-view.ts';
-import { explainProblem, listShownDifferences } from '../../model/edit-text.ts';
+import { explainProblem } from '../../model/edit-text.ts';
 import { EDITED_S_MAX } from '../../model/records.ts';
 import type { PaneProps } from '../../view-model/view-model.ts';
 import { BandPreview } from './band-preview.tsx';
@@ -215,7 +215,7 @@ const Differences = ({ preview, timing }: { preview: EditPreview; timing: Editab
         </tr>
       </thead>
       <tbody>
-        {listShownDifferences(preview, timing).map(({ field, from, to }) => (
+        {preview.differences.map(({ field, from, to }) => (
           <tr key={field}>
             <th scope="row">{field}</th>
             <td>{formatDifferenceValue(from)}</td>
