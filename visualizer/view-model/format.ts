@@ -1,4 +1,5 @@
 /** Formats times and numbers for the web UI. */
+import { computed, signal } from '@preact/signals';
 
 /**
  * Timestamps at or above this threshold are Unix times. Smaller ones are simulation times, which
@@ -6,16 +7,16 @@
  */
 const UNIX_TIME_MS_MIN = 1e11;
 
-let zone: { readonly timeZone?: string } = {};
+/** A signal, because a time may be rendered before the district's time zone has arrived. */
+const zone = signal<{ readonly timeZone?: string }>({});
+const clockFormat = computed(
+  () => new Intl.DateTimeFormat('en-GB', { ...zone.value, timeStyle: 'medium' }),
+);
 
 /** Shows all times of day in the district's time zone, or else in the browser's. */
 export const setTimeZone = (timeZone: string | undefined): void => {
-  zone = timeZone === undefined ? {} : { timeZone };
-  clockFormat = createClockFormat();
+  zone.value = timeZone === undefined ? {} : { timeZone };
 };
-
-const createClockFormat = () => new Intl.DateTimeFormat('en-GB', { ...zone, timeStyle: 'medium' });
-let clockFormat = createClockFormat();
 
 /** True if a timestamp is shown as a time of day rather than as elapsed time. */
 export const isTimeOfDay = (t: number): boolean => t >= UNIX_TIME_MS_MIN;
@@ -27,7 +28,7 @@ export const isTimeOfDay = (t: number): boolean => t >= UNIX_TIME_MS_MIN;
 export const formatTimestamp = (t: number): string => {
   if (t >= UNIX_TIME_MS_MIN) {
     const date = new Date(t);
-    return `${clockFormat.format(date)}.${String(date.getMilliseconds()).padStart(3, '0')}`;
+    return `${clockFormat.value.format(date)}.${String(date.getMilliseconds()).padStart(3, '0')}`;
   }
   const seconds = Math.floor(t / 1000);
   const parts = [Math.floor(seconds / 3600), Math.floor(seconds / 60) % 60, seconds % 60];
@@ -45,9 +46,14 @@ export const formatExpiry = (untilMs: number | undefined, t: number): string => 
   if (untilMs < UNIX_TIME_MS_MIN)
     return `until ${formatTimestamp(untilMs).slice(0, -'.000'.length)}`;
   const [end, now] = [new Date(untilMs), new Date(t)];
-  const time = end.toLocaleTimeString('en-GB', { ...zone, hour: '2-digit', minute: '2-digit' });
-  const isToday = end.toLocaleDateString('en-GB', zone) === now.toLocaleDateString('en-GB', zone);
-  const day = end.toLocaleDateString('en-GB', { ...zone, day: 'numeric', month: 'short' });
+  const time = end.toLocaleTimeString('en-GB', {
+    ...zone.value,
+    hour: '2-digit',
+    minute: '2-digit',
+  });
+  const isToday =
+    end.toLocaleDateString('en-GB', zone.value) === now.toLocaleDateString('en-GB', zone.value);
+  const day = end.toLocaleDateString('en-GB', { ...zone.value, day: 'numeric', month: 'short' });
   return `until ${isToday ? time : `${day}, ${time}`}`;
 };
 
