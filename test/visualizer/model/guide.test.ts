@@ -6,7 +6,9 @@ import type { Command } from '../../../protocol/district/log/log-commands.ts';
 import { applyLine } from '../../../visualizer/model/apply-line.ts';
 import { createEmptyView, extractStreets } from '../../../visualizer/model/district-view.ts';
 import { listRestarts } from '../../../visualizer/model/guide/guided-actions.ts';
+import { OutcomeTracker } from '../../../visualizer/model/guide/outcome-tracker.ts';
 import { describePreemption } from '../../../visualizer/model/guide/preemption-outcome.ts';
+import { History } from '../../../visualizer/model/history.ts';
 import { createDemoDistrict } from '../../../visualizer/sources/districts.ts';
 
 const createView = () => createEmptyView('', extractStreets(createDemoDistrict('arterial')));
@@ -84,6 +86,16 @@ test.each([
   expect(describePreemption([stop], evidence).replaceAll('\u00a0', ' ')).toBe(
     `A fire engine called for green: a1 ${expected}.`,
   );
+});
+
+test('a preemption that lasts several minutes is followed to its end', () => {
+  const { streets } = createView();
+  const history = new History({ name: '', streets, lines: [lamp(0, 'red')] });
+  const tracker = new OutcomeTracker({ kind: 'preempt', route: [stop], forS: 300 }, history);
+  const longCall = commit(5, { kind: 'preempt.call', id, ...stop, forS: 300 });
+  history.append([longCall(1, 'n1'), lamp(5, 'green'), lamp(301, 'amber')]);
+  expect(tracker.describe(300_000)).not.toContain(ENDED);
+  expect(tracker.describe(302_000)).toContain(ENDED);
 });
 
 test('every voter that is down is offered for a restart, before other nodes', () => {
