@@ -14,7 +14,8 @@ const SETTLE_MS = 15_000;
 const inspector = await startLocalInspector(0, {
   listPaths: () => [],
   selection: {},
-  frame: new URL('http://127.0.0.1'),
+  // The picture names this host. The page loads nothing from it unless its button is pressed.
+  frame: new URL('https://stately.ai/inspect'),
   acceptsApplications: true,
   onEvent: () => {},
 });
