@@ -160,7 +160,7 @@ describe('the layers', () => {
     // These folders hold servers, so they run in Node.js.
     const runsInNode = (path: string) => /^visualizer\/(server|inspector)\//.test(path);
     const packages =
-      /^(preact(\/hooks)?|@preact\/signals|xstate|elkjs\/.*|d3-(scale|selection|zoom))$/;
+      /^(preact(\/hooks)?|@preact\/signals|xstate|diff|elkjs\/.*|d3-(scale|selection|zoom))$/;
     // The page imports files with these parts of the runtime, which must not need Node.js.
     const isPortable = (path: string) =>
       /^(runtime\/(district\/files\/district-text|files\/(json-text|operator-error))|formats\/import\/imported-district)\.ts$/.test(
