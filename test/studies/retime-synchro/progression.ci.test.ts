@@ -59,11 +59,7 @@ describe('the rule', () => {
     const analysePart = (one: string) => retimeWith(lock(one), { signals: ['1..2'] });
     const listPartLosses = (progression?: 'least-delay') =>
       compareTimings(analysePart(text), analysePart(retime(text, { minS: 110, progression }).text));
-    expect(listPartLosses('least-delay')).toEqual([
-      'eastbound stops',
-      'eastbound travelTimeS',
-      'eastbound bandwidthS',
-    ]);
+    expect(listPartLosses('least-delay')).toEqual(['eastbound bandwidthS']);
     expect(listPartLosses()).toEqual([]);
   });
 

@@ -81,8 +81,6 @@ test.runIf(existsSync(TEMPE))(
   () => {
     // On Rural Road North, such offsets have a predicted gain of 9 %, and add 3 % in SUMO.
     const { signals } = retimeWith(readFileSync(TEMPE, 'utf8'), { signals: ['93', '82', '76'] });
-    expect(signals.map(({ kept }) => kept?.message)).toEqual(
-      Array(3).fill(expect.stringContaining('the gain is uncertain')),
-    );
+    expect(signals.map(({ kept }) => kept?.code)).toEqual(Array(3).fill('no-clear-gain'));
   },
 );

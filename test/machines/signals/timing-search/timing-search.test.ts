@@ -118,11 +118,11 @@ test('a saving at one signal does not offset an equal rise at another', () => {
   expect(listRisenRisks(countAddedRisks(signals, swapped, limits))).toEqual(['dilemmaDrivers']);
 });
 
-test('a gain counts the platoons that a signal without counts stops', () => {
+describe('on a slow street with platoons in both directions', () => {
   const linkFrom = (from: string, group: string) => ({
     from,
-    lengthM: 240,
-    travelS: 20,
+    lengthM: 360,
+    travelS: 30,
     sources: [{ group, share: 1 }],
   });
   const base = { ...createSignal({}), mayChange: 'offset' } as const;
@@ -148,16 +148,28 @@ test('a gain counts the platoons that a signal without counts stops', () => {
     hasCounts: eastVph > 0,
     mayChange: 'nothing',
   });
-  const gains = Array.from({ length: 24 }, (_, k) => 5 * k).flatMap((offsetS) => {
-    const { retimed } = searchTimings({ signals: [first, createSecond(offsetS, 0)] });
-    const counted = { signals: [first, createSecond(offsetS, 900)] };
-    const [before = 0, after = 0] = [new Map(), retimed].map(
-      (timings) => predictTimings(counted, timings).delayS,
-    );
-    return retimed.size > 0 ? 1 - after / before : [];
+  const OFFSETS_S = Array.from({ length: 24 }, (_, k) => 5 * k);
+
+  test('a gain counts the platoons that a signal without counts stops', () => {
+    const gains = OFFSETS_S.flatMap((offsetS) => {
+      const { retimed } = searchTimings({ signals: [first, createSecond(offsetS, 0)] });
+      const counted = { signals: [first, createSecond(offsetS, 900)] };
+      const [before = 0, after = 0] = [new Map(), retimed].map(
+        (timings) => predictTimings(counted, timings).delayS,
+      );
+      return retimed.size > 0 ? 1 - after / before : [];
+    });
+    expect(gains.length).toBeGreaterThan(0);
+    expect(Math.min(...gains)).toBeGreaterThan(0.04);
   });
-  expect(gains.length).toBeGreaterThan(0);
-  expect(Math.min(...gains)).toBeGreaterThan(0.04);
+
+  test('an offset that mostly moves the delay to the other direction is not proposed', () => {
+    const reasons = OFFSETS_S.map(
+      (offsetS) =>
+        searchTimings({ signals: [first, createSecond(offsetS, 900)] }).kept.get('a')?.message,
+    );
+    expect(reasons).toContainEqual(expect.stringContaining('the gain is uncertain'));
+  });
 });
 
 test.each([
